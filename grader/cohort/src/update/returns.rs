@@ -220,12 +220,7 @@ impl fmt::Display for Returns {
         write!(out, "{}", self.heading)?;
         for line in &self.lines {
             let text = format!("{} ({}): {}", line.ids, line.repository, line.text);
-            write!(
-                out,
-                "
-  {}",
-                escape::line(&text)
-            )?;
+            write!(out, "\n  {}", escape::line(&text))?;
         }
         Ok(())
     }

@@ -59,6 +59,22 @@ fn each_commit_in_a_gap_may_have_been_the_tip() {
 }
 
 #[test]
+fn a_tip_that_a_forced_push_removes_in_a_gap_may_be_gone_at_the_due_time() {
+    let make = || {
+        let mut class = Directory::new();
+        let (mut ada, roster) = ada(&class);
+        push(&mut ada, 100, -3 * DAY);
+        push(&mut ada, 50, -2 * DAY);
+        collect(&mut class, collection(&roster, -DAY));
+        ada.git("laptop", "reset --hard HEAD~1");
+        push(&mut ada, 0, 100);
+        collect(&mut class, collection(&roster, DAY));
+        class
+    };
+    check_answers(make, "unverified", &["100", "90"]);
+}
+
+#[test]
 fn a_student_whose_only_work_is_on_a_refused_branch_is_absent() {
     let mut class = Directory::new();
     let (mut ada, roster) = ada(&class);

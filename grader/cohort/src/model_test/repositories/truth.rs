@@ -179,7 +179,14 @@ impl<'a> Truth<'a> {
             };
             least = least.max(deduct(points_at(end), end));
 
-            for (hash, date) in self.list_commits(tip, previous) {
+            // A forced push may first have gone back to the last commit that both tips have.
+            let mut commits = self.list_commits(tip, previous);
+            let arguments = format!("merge-base {tip} {}", previous.unwrap_or(tip));
+            for base in self.student.git("server", &arguments).lines() {
+                commits.extend(self.list_commits(base, Some(base)));
+            }
+
+            for (hash, date) in commits {
                 // A date in the future is false, and says nothing.
                 let earliest = if date > end {
                     start + 1
@@ -208,10 +215,11 @@ impl<'a> Truth<'a> {
             let is_in_gap = end > 0 && start.is_none_or(|start| end - start > DAY);
 
             let is_erased = || {
-                let tip_at_due = self.find_tip("HEAD", 0).unwrap();
-                let next = self.find_tip("HEAD", end).unwrap();
-                let missing = format!("rev-list -1 {tip_at_due} --not {next}");
-                *time <= 0 && !self.student.git("server", &missing).is_empty()
+                let [tip, next, at_due] =
+                    [*time, end, 0].map(|it| self.find_tip("HEAD", it).unwrap());
+                let counts = tip == at_due || self.read_code(tip) == self.read_code(next);
+                let missing = format!("rev-list -1 {tip} --not {next}");
+                counts && !self.student.git("server", &missing).is_empty()
             };
             let is_postdated = || {
                 let mut commits = references

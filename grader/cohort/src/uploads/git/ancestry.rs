@@ -14,7 +14,8 @@ const MAX_COMMITS: &str = "--max-count=20000";
 /// The line for one commit: its hash, its two dates and its parents.
 const FORMAT: &str = "--format=%H %at %ct %P";
 
-/// The commits that a new tip has and the previous tip lacks. The new tip is always among them.
+/// The commits that a new tip has and the previous tip lacks. After a forced push, which may have gone
+/// back to any earlier commit, these are all commits of the new tip.
 #[derive(Debug, Default)]
 pub(crate) struct Ancestry {
     /// The hashes, each before those of its parents.
@@ -30,27 +31,25 @@ struct Node {
 }
 
 impl Ancestry {
-    /// Reads the commits of `tip` that `previous` lacks, in the bare repository `copy`. The result is
-    /// empty if `tip` is no commit, since a tag can name any object.
+    /// Reads the commits that lead from `previous` to `tip` in the bare repository `copy`. The result
+    /// is empty if `tip` is no commit, since a tag can name any object.
     pub(crate) fn read(copy: &Path, tip: &str, previous: Option<&str>) -> Result<Self, GitError> {
         let log = |selection: &[&str]| {
             let options = ["log", "--topo-order", "--ignore-missing", FORMAT];
             Git::local(copy).read(&[&options, selection, &["--"]].concat(), LOCAL_LIMIT)
         };
 
-        let mut listing = match previous {
-            Some(previous) => log(&[MAX_COMMITS, tip, "--not", previous])?,
-            None => log(&[MAX_COMMITS, tip])?,
-        };
-        // A forced push can go back to an earlier commit.
-        if listing.is_empty() {
-            listing = log(&["--max-count=1", tip])?;
+        if let Some(previous) = previous {
+            let added = Self::parse(&log(&[MAX_COMMITS, tip, "--not", previous])?);
+            if !added.list_descendants(previous).is_empty() {
+                return Ok(added);
+            }
         }
-        Ok(Self::parse(&listing))
+        Ok(Self::parse(&log(&[MAX_COMMITS, tip])?))
     }
 
-    /// Returns those of these commits that change a file in one of the `folders`, oldest first. `copy`
-    /// and `previous` are as for [`Self::read`].
+    /// Returns those of these commits that `previous` lacks and that change a file in one of the
+    /// `folders`, oldest first. `copy` is as for [`Self::read`].
     pub(crate) fn list_changes(
         &self,
         copy: &Path,
