@@ -24,6 +24,7 @@
 pub mod archive;
 pub mod callers;
 mod completion;
+mod file;
 #[cfg(test)]
 mod fixtures;
 pub mod fragments;

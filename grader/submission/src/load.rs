@@ -14,7 +14,6 @@ use moulinette_model::message::Message;
 use moulinette_model::verdict::Finding;
 
 mod digest;
-mod file;
 mod gaps;
 mod misplaced;
 mod other_files;
@@ -25,7 +24,7 @@ mod starters;
 mod test_files;
 mod versions;
 
-pub use super::locate::{LoadError, find_students, is_about_ungraded_work, is_rust_file};
+pub use super::locate::{LoadError, Origin, find_students, is_about_ungraded_work, is_rust_file};
 pub use super::sources::Sources;
 pub use digest::is_leftover;
 pub use misplaced::is_untouched_starter;
@@ -105,9 +104,8 @@ pub fn read(
     wanted: &[ExerciseId],
     limits: &LoadLimits,
 ) -> Result<Submission, LoadError> {
-    let sought_exercises = locate::sought(course);
     let locate =
-        |wanted: &[ExerciseId]| locate::locate_copies(path, &sought_exercises, known, wanted);
+        |wanted: &[ExerciseId]| locate::locate_copies(path, Origin::Upload, course, known, wanted);
     read_located(&locate, course, wanted, limits)
 }
 
@@ -124,8 +122,7 @@ pub fn read_quickly(
     wanted: &[ExerciseId],
     limits: &LoadLimits,
 ) -> Result<Submission, LoadError> {
-    let sought_exercises = locate::sought(course);
-    let locate = |wanted: &[ExerciseId]| locate::locate(path, &sought_exercises, known, wanted);
+    let locate = |wanted: &[ExerciseId]| locate::locate(path, course, known, wanted);
     read_located(&locate, course, wanted, limits)
 }
 
@@ -214,6 +211,14 @@ fn read_layout(
         folders.insert(id.clone(), best_folders[0].name.clone());
     }
 
+    for (id, set_aside) in &layout.set_aside {
+        notes.push(describe_set_aside(
+            &course[id],
+            exercises.get(id),
+            set_aside,
+        ));
+    }
+
     if let Some(note) = layout.describe_unassigned_code(&path_crates) {
         // This note has the same advice, and names the files.
         notes.retain(|note| note.id.as_deref() != Some("note-no-exercise"));
@@ -229,6 +234,30 @@ fn read_layout(
         is_empty: layout.is_empty,
         is_single_exercise: layout.is_single_exercise,
     })
+}
+
+/// Returns the note on the `folders` of `exercise` that seem to be the course's own code. They may be
+/// the work, unless the `outcome` of reading the exercise has other work.
+fn describe_set_aside(
+    exercise: &Exercise,
+    outcome: Option<&LoadOutcome>,
+    folders: &[Folder],
+) -> Message {
+    let id = exercise.id.as_str();
+    let folders = locate::names(folders);
+    if let Some(LoadOutcome::Received(sources)) = outcome
+        && !sources.is_starter(exercise)
+    {
+        return msg!("note-published-copy", id = id, folders = folders);
+    }
+
+    let own_folder = exercise.folder.as_deref().unwrap_or(id);
+    msg!(
+        "note-set-aside",
+        id = id,
+        folders = folders,
+        folder = own_folder
+    )
 }
 
 /// Reads the crate of `exercise` that each of the `folders` holds. Returns `None` if several folders
@@ -267,5 +296,7 @@ fn report_tie(id: &ExerciseId, folders: &[Folder]) -> Finding {
     note("ambiguous-folder", "", message)
 }
 
+#[cfg(test)]
+mod other_code_tests;
 #[cfg(test)]
 mod tests;

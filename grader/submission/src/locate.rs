@@ -9,7 +9,8 @@
 //! 5. The folder is nearer to the top of the upload.
 //! 6. The folder's name is closer to the exercise's ID.
 //!
-//! A remaining tie is reported, never guessed.
+//! A remaining tie is reported, never guessed. The course's own code is [set aside](published) before
+//! that, and code whose folder names no exercise has [its own rules](unnamed).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -24,10 +25,13 @@ mod error;
 mod folder;
 mod identify;
 mod layout;
+mod likeness;
+mod published;
 mod search;
 mod students;
 #[cfg(test)]
 mod tests;
+mod unnamed;
 
 pub use error::LoadError;
 pub use folder::Folder;
@@ -35,22 +39,24 @@ use identify::{Contents, Match};
 pub(super) use identify::{is_spare_copy, package_name};
 use layout::truncate;
 pub use layout::{Layout, is_about_ungraded_work, names};
+use likeness::Outline;
+pub(super) use likeness::item_name;
+pub(super) use published::has_solution_word;
 use search::Search;
 
 /// Maximum number of ignored folders, and of notes, that are recorded.
 const MAX_LISTED: usize = 100;
 
-/// The exercises to look for in an upload, each with the folder name that its exercise.toml sets,
-/// if any.
-pub type Sought = BTreeMap<ExerciseId, Option<String>>;
+/// The exercises to look for in an upload.
+pub type Sought = BTreeMap<ExerciseId, Exercise>;
 
-/// Returns the ID of each exercise of `course`, with the folder name that its exercise.toml sets,
-/// if any.
-pub(crate) fn sought(course: &BTreeMap<ExerciseId, Exercise>) -> Sought {
-    course
-        .iter()
-        .map(|(id, exercise)| (id.clone(), exercise.folder.clone()))
-        .collect()
+/// The source of a student's files.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Origin {
+    /// The files were handed in. A folder with a `.git` among them is a repository.
+    Upload,
+    /// The files are those of one commit of a repository.
+    Commit,
 }
 
 /// Finds the folders of the exercises of `course` in `upload`, or only of the `wanted` exercises if
@@ -64,17 +70,25 @@ pub fn locate(
     known: &[ExerciseId],
     wanted: &[ExerciseId],
 ) -> Result<Layout, LoadError> {
-    find(upload, course, known, wanted, OpenArchives::IfNeeded)
+    find(
+        upload,
+        Origin::Upload,
+        course,
+        known,
+        wanted,
+        OpenArchives::IfNeeded,
+    )
 }
 
 /// Like [`locate`], but opens every archive, so that it finds every copy of an exercise.
 pub(crate) fn locate_copies(
     upload: &Path,
+    origin: Origin,
     course: &Sought,
     known: &[ExerciseId],
     wanted: &[ExerciseId],
 ) -> Result<Layout, LoadError> {
-    find(upload, course, known, wanted, OpenArchives::Always)
+    find(upload, origin, course, known, wanted, OpenArchives::Always)
 }
 
 /// Returns an exercise and a list of its copies, if the copies show that `upload` holds several
@@ -85,11 +99,10 @@ pub fn find_students(
     known: &[ExerciseId],
     wanted: &[ExerciseId],
 ) -> Option<(ExerciseId, String)> {
-    let course = sought(course);
-    let layout = find(upload, &course, known, wanted, OpenArchives::Always).ok()?;
+    let layout = locate_copies(upload, Origin::Upload, course, known, wanted).ok()?;
     let is_graded =
         |id: &ExerciseId| course.contains_key(id) && (wanted.is_empty() || wanted.contains(id));
-    let (id, copies) = students::find(layout.with_code, &course, is_graded)?;
+    let (id, copies) = students::find(layout.with_code, course, is_graded)?;
     Some((id, names(&copies)))
 }
 
@@ -115,6 +128,7 @@ enum OpenArchives {
 /// mistaken for a graded exercise.
 fn find(
     upload: &Path,
+    origin: Origin,
     course: &Sought,
     known: &[ExerciseId],
     wanted: &[ExerciseId],
@@ -141,18 +155,22 @@ fn find(
     // List the folders, and assign them to exercises by their names. The course can set the name of
     // an exercise's folder, and that setting takes precedence.
     let name = path.file_name().unwrap_or_default().display().to_string();
-    let root = Folder::root(path, upload_exercise.clone());
+    let mut root = Folder::root(path, upload_exercise.clone());
+    root.repository_depth = (origin == Origin::Commit).then_some(0);
     let mut search = explore(root, &recognised, &graded, open_archives)?;
     apply_folder_settings(&mut search.folders, course);
     // In a checkout of a whole course, other crates may resemble an exercise by name. Remove their
     // labels.
     checkout::release_other_packages(&mut search.folders, course);
     label_by_lone_file(&mut search.folders, &recognised);
-    // If only one exercise is wanted, code that no folder name identifies is taken to be that
-    // exercise.
-    if let [only_wanted] = wanted {
-        assume_exercise(&mut search.folders, only_wanted);
+    published::set_aside_examples(&mut search.folders, course);
+    // If only one exercise is wanted, code that no folder name identifies may be that exercise.
+    if let [only_wanted] = wanted
+        && let Some(exercise) = course.get(only_wanted)
+    {
+        unnamed::assume_exercise(&mut search.folders, exercise, &recognised);
     }
+    published::set_aside_solutions(&mut search.folders, course);
 
     // A candidate is a folder that may hold the exercise to which it is assigned.
     let mut candidates: Vec<&Folder> = search
@@ -180,6 +198,7 @@ fn find(
         unassigned: unassigned(&search.folders),
         ignored: ignored(&search.folders, &candidates),
         others: other_exercises,
+        set_aside: published::list_possible_work(&search.folders, course, &graded),
         notes: search.notes,
         is_empty: candidates.is_empty(),
         // The extracted archives are deleted when this field is dropped.
@@ -197,12 +216,17 @@ fn find(
     let found_only_that_exercise = layout.exercises.keys().eq(&upload_exercise);
     layout.is_single_exercise = is_exercise_folder && found_only_that_exercise && !has_selection;
 
-    if layout.is_empty {
+    let missing = list_missing(&layout, course, &graded);
+    let other_crates = unnamed::note_other_crates(&search.folders, &graded, &missing, &recognised);
+    let is_explained = !other_crates.is_empty() || !layout.set_aside.is_empty();
+    layout.notes.extend(other_crates);
+
+    if layout.is_empty && !is_explained {
         layout.explain_emptiness(&graded);
     }
     let is_for_other_exercises = layout.is_empty && !layout.others.is_empty();
     if !is_for_other_exercises {
-        layout.find_unassigned_code(&graded, &candidates);
+        layout.find_unassigned_code(&graded, &missing, &candidates);
     }
     truncate(&mut layout.notes, MAX_LISTED);
     Ok(layout)
@@ -321,21 +345,20 @@ fn label_by_lone_file(folders: &mut [Folder], recognised: &[ExerciseId]) {
     }
 }
 
-/// Assumes that every folder with code holds the exercise `id`, the only exercise that was asked
-/// for. Does nothing if some code is in a subfolder that is already assigned to an exercise.
-fn assume_exercise(folders: &mut [Folder], id: &ExerciseId) {
-    let has_named_code = folders
-        .iter()
-        .any(|folder| folder.has_code() && folder.is_labelled_by_subfolder());
-    if has_named_code {
-        return;
-    }
-
-    for folder in folders {
-        if folder.has_code() {
-            folder.assign(id.clone(), Match::Inferred);
+/// Returns the `graded` exercises of `course` that have no code in `layout`, with their outlines.
+fn list_missing<'c>(
+    layout: &Layout,
+    course: &'c Sought,
+    graded: &[ExerciseId],
+) -> Vec<(&'c ExerciseId, Outline)> {
+    let mut missing = Vec::new();
+    for (id, exercise) in course {
+        let has_code = layout.with_code.iter().any(|folder| folder.holds_work(id));
+        if graded.contains(id) && !has_code {
+            missing.push((id, Outline::of(exercise)));
         }
     }
+    missing
 }
 
 /// Returns the exercises that the folders in `candidates` seem to hold, and that are not part of

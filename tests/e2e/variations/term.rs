@@ -7,6 +7,7 @@ use jiff::{SignedDuration, Timestamp};
 use crate::support::{Site, assert_contains};
 
 mod edits;
+mod other_code;
 mod questions;
 mod repositories;
 mod stored;

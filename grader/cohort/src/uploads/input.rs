@@ -15,7 +15,7 @@ use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_submission::archive::ArchiveError;
-use moulinette_submission::load::{self, LoadError, LoadLimits, LoadOutcome, Submission};
+use moulinette_submission::load::{self, LoadError, LoadLimits, LoadOutcome, Origin, Submission};
 
 mod attempts;
 pub(crate) mod branches;
@@ -243,8 +243,12 @@ impl Input {
         }
 
         let file_order = self.file_order(found);
-        let versions =
-            load::read_versions(&path, exercises, known, &LoadLimits::default(), &file_order)?;
+        let origin = match found.commit {
+            Some(_) => Origin::Commit,
+            None => Origin::Upload,
+        };
+        let limits = LoadLimits::default();
+        let versions = load::read_versions(&path, origin, exercises, known, &limits, &file_order)?;
 
         let latest = versions.versions.last().expect("there is a version");
         if let Err(error) = review_repository(&path, exercises, &latest.submission, found) {

@@ -145,6 +145,7 @@ remark-give-zero = add an adjustment with `mark = 0`
 remark-unaccepted = attempt { $last } came after the first final report, and does not count; to accept the upload, add a `[[choice]]` with `attempt = { $last }` to adjustments.toml, or grant an extension; to refuse the upload, { $refusal }
 remark-several-versions = the upload has several versions of the work, and nothing says which is the latest: { $text }
 remark-other-sources = the upload has other sources in { $text }, which were not graded; check that they are not the work
+remark-rival-sources = { $id } has other work in { $text }, which was not graded; if that work should count, have the student keep only that folder, or set the mark in adjustments.toml
 remark-several-attempts = the upload has several attempts, oldest first: { $text }
 
 ## Repositories

@@ -145,6 +145,7 @@ remark-give-zero = ajoutez un ajustement avec `mark = 0`
 remark-unaccepted = la tentative { $last } est arrivée après le premier rapport final, et ne compte pas ; pour accepter ce dépôt, ajoutez un `[[choice]]` avec `attempt = { $last }` à adjustments.toml, ou accordez une prolongation ; pour le refuser, { $refusal }
 remark-several-versions = le dépôt contient plusieurs versions du travail, et rien n'indique la plus récente : { $text }
 remark-other-sources = le dépôt contient d'autres sources dans { $text }, qui n'ont pas été notées ; vérifiez qu'il ne s'agit pas du travail
+remark-rival-sources = { $id } a un autre travail dans { $text }, qui n'a pas été noté ; si ce travail doit compter, demandez à l'étudiant de ne garder que ce dossier, ou fixez la note dans adjustments.toml
 remark-several-attempts = le dépôt contient plusieurs tentatives, de la plus ancienne à la plus récente : { $text }
 
 ## Uploads that cannot be read

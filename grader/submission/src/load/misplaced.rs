@@ -14,10 +14,10 @@ use std::path::Path;
 
 use walkdir::{DirEntry, WalkDir};
 
-use super::file::{normalize_text, read_inside};
 use super::read::{LoadLimits, LoadOutcome};
 use crate::archive::{self, Budget};
-use crate::locate::{Folder, Layout, package_name};
+use crate::file::{normalize_text, read_inside};
+use crate::locate::{Folder, Layout, item_name, package_name};
 use crate::sources::{Sources, file_name, note, words};
 use crate::student_manifest::StudentManifest;
 use crate::targets::Targets;
@@ -303,20 +303,6 @@ fn code_lines(text: &str) -> impl Iterator<Item = &str> {
 
 fn defines_main(text: &str) -> bool {
     text.lines().any(|line| item_name(line) == Some("main"))
-}
-
-/// Returns the name of the function, type or trait that an unindented line defines.
-fn item_name(line: &str) -> Option<&str> {
-    if !line.starts_with(char::is_alphabetic) {
-        return None;
-    }
-
-    let mut words = words(line)
-        .skip_while(|word| matches!(*word, "pub" | "crate" | "const" | "async" | "unsafe"));
-    match words.next()? {
-        "fn" | "struct" | "enum" | "trait" => words.next(),
-        _ => None,
-    }
 }
 
 /// Returns the files of `sources` that may be compiled, and so graded: the root files of the

@@ -7,9 +7,9 @@ use serde::{Deserialize, Serialize};
 use walkdir::{DirEntry, WalkDir};
 
 use super::digest::{Digester, is_leftover};
-use super::file::{normalize_text, read_inside};
 use super::{LoadOutcome, Submission};
 use crate::archive::escape_name;
+use crate::file::{normalize_text, read_inside};
 use crate::locate::{Folder, Layout};
 use crate::sources::Sources;
 use moulinette_model::clutter;

@@ -5,10 +5,10 @@
 
 use std::collections::BTreeMap;
 
-use super::file::{decode, normalize_text};
 use super::read::{LoadLimits, LoadOutcome, report_unreadable_manifest};
 use super::{is_untouched_starter, starters};
 use crate::completion::is_outside_build;
+use crate::file::{decode, normalize_text};
 use crate::locate::{Folder, LoadError};
 use crate::sources::{Sources, file_name, note};
 use crate::{student_manifest, targets};

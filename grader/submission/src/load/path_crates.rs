@@ -14,6 +14,7 @@ use moulinette_course::manifest::{self, Manifest};
 use moulinette_model::crates::CrateRequest;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::verdict::MISPLACED_ENTRY;
 
 /// The most path crates of one exercise, besides earlier labs.
@@ -40,6 +41,7 @@ pub(super) fn add(
         visited: BTreeSet::from([folder.path.clone()]),
         outside: Vec::new(),
         repeated: BTreeSet::new(),
+        lfs_pointers: BTreeMap::new(),
     };
     loader.follow_paths(&folder.path, sources)?;
 
@@ -66,6 +68,7 @@ pub(super) fn add(
         sources.findings.push(request.to_finding(0));
     }
 
+    sources.skipped.extend(loader.lfs_pointers);
     sources.path_crates = loader.crates;
     loader.visited.remove(&folder.path);
     Ok(loader.visited)
@@ -84,6 +87,8 @@ struct Loader<'a> {
     outside: Vec<PathBuf>,
     /// The keys of `crates` that several folders have.
     repeated: BTreeSet<String>,
+    /// The files of the crates that are only pointers of Git LFS, as in [`Sources::skipped`].
+    lfs_pointers: BTreeMap<String, Message>,
 }
 
 impl Loader<'_> {
@@ -149,6 +154,10 @@ impl Loader<'_> {
     /// Records the `outcome` of reading the crate `name` from `folder`, and loads its dependencies.
     fn insert(&mut self, name: &str, folder: &Path, outcome: LoadOutcome) -> Result<(), LoadError> {
         self.visited.insert(folder.to_owned());
+        for (path, reason) in outcome.list_lfs_pointers() {
+            self.lfs_pointers
+                .insert(format!("{name}/{path}"), reason.clone());
+        }
 
         let is_same = |other: &&String| other.replace('-', "_") == name.replace('-', "_");
         if let Some(first) = self.crates.keys().find(is_same) {
@@ -196,7 +205,7 @@ fn find_nearest<'l>(
     };
 
     let mut candidates = Vec::from_iter(&layout.with_code);
-    candidates.retain(|it| it.path != folder.path && is_wanted(&it.path));
+    candidates.retain(|it| it.path != folder.path && !it.is_set_aside && is_wanted(&it.path));
     let best = candidates.iter().map(|it| rank(it)).max()?;
     candidates.retain(|it| rank(it) == best);
     candidates.pop().filter(|_| candidates.is_empty())

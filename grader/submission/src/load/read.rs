@@ -9,7 +9,7 @@ use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use super::file::{FileError, decode, normalize_text, read_inside};
+use crate::file::{FileError, decode, normalize_text, read_inside};
 use crate::locate::LoadError;
 use crate::sources::{Sources, file_name, note, words};
 use crate::student_manifest::{self, StudentManifest};

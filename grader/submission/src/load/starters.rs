@@ -46,7 +46,5 @@ pub(super) fn prefer_packed_work(
 /// Returns whether `path`, in an upload, is named neither like a backup nor like a solution that the
 /// course has published.
 pub(super) fn may_be_handed_in(path: &str) -> bool {
-    let path = path.to_lowercase();
-    let may_be_published = path.contains("solution") || path.contains("corrig");
-    !locate::is_spare_copy(&path) && !may_be_published
+    !locate::is_spare_copy(path) && !locate::has_solution_word(path)
 }

@@ -5,7 +5,7 @@ use std::path::Path;
 use walkdir::WalkDir;
 
 use super::LoadLimits;
-use super::file::{decode, normalize_text, read_inside};
+use crate::file::{decode, normalize_text, read_inside};
 use crate::sources::Sources;
 use moulinette_model::clutter;
 

@@ -8,7 +8,7 @@ use super::{
     LoadError, LoadLimits, LoadOutcome, Submission, misplaced, other_files, partial, read,
     read_layout, starters,
 };
-use crate::locate::{self, Folder, Layout};
+use crate::locate::{self, Folder, Layout, Origin};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
@@ -27,6 +27,9 @@ pub struct Versions {
     /// The paths of the folders that are not graded although they may hold different sources, such
     /// as backups.
     pub passed_over: Vec<String>,
+    /// For each exercise of a commit, the paths of the folders that have other work on the exercise
+    /// than the graded folder. Backups are in `passed_over`.
+    pub rivals: BTreeMap<ExerciseId, Vec<String>>,
 }
 
 /// One of the successive submissions in an upload, such as `hw-2.zip`. It has one copy of each
@@ -48,6 +51,9 @@ pub struct Version {
 /// goes back one copy, for the exercises that have an older copy. Copies with the same sources and
 /// the same other files count once.
 ///
+/// All files of a commit have one time, so a commit is one submission, with the best-matching folder
+/// of each exercise. `origin` says whether `path` has the files of a commit.
+///
 /// `times` maps the name of each file or folder at the top of the upload to its time; larger is
 /// later. `known` lists further exercises that are not graded. Their folders are recognised only so
 /// that they are not mistaken for a graded exercise.
@@ -57,13 +63,14 @@ pub struct Version {
 /// Fails if `path` cannot be read, or if the host cannot store extracted files.
 pub fn read_versions(
     path: &Path,
+    origin: Origin,
     course: &BTreeMap<ExerciseId, Exercise>,
     known: &[ExerciseId],
     limits: &LoadLimits,
     times: &BTreeMap<String, u64>,
 ) -> Result<Versions, LoadError> {
     let wanted = Vec::from_iter(course.keys().cloned());
-    let mut layout = locate::locate_copies(path, &locate::sought(course), known, &wanted)?;
+    let mut layout = locate::locate_copies(path, origin, course, known, &wanted)?;
     starters::prefer_packed_work(&mut layout, course, limits)?;
     // An ordinary read takes only the best-matching folder of each exercise. Every submission of
     // the series starts from that result.
@@ -72,6 +79,7 @@ pub fn read_versions(
     let mut is_ordered = true;
     // The folders that are not graded in any submission, such as backups.
     let mut passed_over = Vec::new();
+    let mut rivals = BTreeMap::new();
     // The history of an exercise is the list of its distinct copies, latest first.
     let mut histories = BTreeMap::new();
     for (id, folders) in &layout.copies {
@@ -83,6 +91,14 @@ pub fn read_versions(
         let candidates = sort_latest_first(folders, best_ranked, times);
         let (history, left_out) = read_distinct(&layout, candidates, &course[id], limits)?;
         passed_over.extend(left_out);
+
+        if origin == Origin::Commit {
+            let others = list_rivals(&history, &ordinary.exercises[id], &course[id]);
+            if !others.is_empty() {
+                rivals.insert(id.clone(), others);
+            }
+            continue;
+        }
 
         // The order is certain only if the times of the copies are known and all differ.
         is_ordered &= has_falling_times(&history);
@@ -118,7 +134,30 @@ pub fn read_versions(
         versions,
         is_ordered,
         passed_over,
+        rivals,
     })
+}
+
+/// Returns the paths of the `copies` of `exercise` that have other work than the `graded` copy.
+fn list_rivals(
+    copies: &[LoadedCopy<'_>],
+    graded: &LoadOutcome,
+    exercise: &Exercise,
+) -> Vec<String> {
+    let mut rivals = Vec::new();
+    for copy in copies {
+        let is_other_work = match (&copy.outcome, graded) {
+            (LoadOutcome::Received(sources), _) if sources.is_starter(exercise) => false,
+            (LoadOutcome::Received(sources), LoadOutcome::Received(graded)) => {
+                sources.all_files() != graded.all_files() || sources.assets != graded.assets
+            }
+            (outcome, _) => outcome != graded,
+        };
+        if is_other_work {
+            rivals.push(copy.candidate.folder.name.clone());
+        }
+    }
+    rivals
 }
 
 /// A folder that may hold a copy of an exercise.

@@ -115,7 +115,7 @@ fn is_in_place(folder: &Folder, id: &ExerciseId, course: &Sought) -> bool {
     }
 
     let path = folder.named_path();
-    match course.get(id) {
+    match course.get(id).map(|exercise| &exercise.folder) {
         Some(Some(setting)) => path.ends_with(setting),
         // A numbered exercise has no single expected place, because any folder with its number,
         // such as `ex03-final`, is a copy of the exercise.

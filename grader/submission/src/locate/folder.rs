@@ -1,11 +1,13 @@
 //! Describes one folder of an upload, and ranks the folders that could hold the same exercise.
 //!
 //! A folder's *label* is the exercise that the folder seems to hold. A *candidate* is a folder
-//! whose label is credible enough for the folder to be graded.
+//! whose label is credible enough for the folder to be graded. A *project* is a Cargo package,
+//! or an outermost folder with code, together with its subfolders.
 
 use std::path::{Path, PathBuf};
 
-use super::identify::{Contents, Match, is_spare_copy};
+use super::identify::{self, Contents, Match, is_spare_copy};
+use moulinette_course::manifest;
 use moulinette_model::ids::ExerciseId;
 
 /// A folder of the upload. An archive counts as a folder.
@@ -24,6 +26,12 @@ pub struct Folder {
     /// The exercise that the folder seems to hold. A folder without a label of its own has the
     /// label of the folder above it.
     pub(crate) label: Option<Label>,
+    /// The location on disk of the innermost project that the folder is or belongs to.
+    pub(super) project: Option<PathBuf>,
+    /// The depth in the upload of the outermost git repository that the folder is or belongs to.
+    pub(super) repository_depth: Option<usize>,
+    /// Whether the folder seems to be the course's own code, such as a published solution.
+    pub(crate) is_set_aside: bool,
 }
 
 /// The exercise that a folder seems to hold, and the evidence for that.
@@ -70,6 +78,9 @@ impl Folder {
             archived: false,
             contents: Contents::Empty,
             label: None,
+            project: None,
+            repository_depth: None,
+            is_set_aside: false,
         };
         if let Some(id) = named {
             root.assign(id, Match::Prefix);
@@ -93,6 +104,9 @@ impl Folder {
             archived: self.archived,
             contents: Contents::Empty,
             label: self.label.clone(),
+            project: self.project.clone(),
+            repository_depth: self.repository_depth,
+            is_set_aside: false,
         }
     }
 
@@ -117,6 +131,49 @@ impl Folder {
             quality,
             depth: self.depth,
         });
+    }
+
+    /// Reads from the disk how much code the folder has, and whether it starts a project or a
+    /// repository.
+    pub(super) fn inspect(&mut self) {
+        self.contents = identify::contents(&self.path);
+
+        let is_outermost = self.project.is_none();
+        if self.has_code() && (is_outermost || self.path.join(manifest::FILE).is_file()) {
+            self.project = Some(self.path.clone());
+        }
+        if !self.is_in_repository() && self.path.join(".git").exists() {
+            self.repository_depth = Some(self.depth);
+        }
+    }
+
+    /// Returns whether the folder is the top of a project.
+    pub(super) fn is_project(&self) -> bool {
+        self.project.as_ref() == Some(&self.path)
+    }
+
+    /// Returns whether the folder is the top of a git repository.
+    pub(super) fn is_repository(&self) -> bool {
+        self.repository_depth == Some(self.depth)
+    }
+
+    /// Returns whether the folder is or belongs to a git repository.
+    pub(super) fn is_in_repository(&self) -> bool {
+        self.repository_depth.is_some()
+    }
+
+    /// Returns the folder's path within its repository, or else within the upload.
+    pub(super) fn name_in_repository(&self) -> String {
+        let names = self
+            .name
+            .split('/')
+            .skip(self.repository_depth.unwrap_or(0));
+        Vec::from_iter(names).join("/")
+    }
+
+    /// Returns whether the folder seems to hold the student's work on the exercise `id`.
+    pub(super) fn holds_work(&self, id: &ExerciseId) -> bool {
+        self.holds(id) && !self.is_set_aside
     }
 
     /// Returns whether the folder seems to hold the exercise `id`.
@@ -151,7 +208,7 @@ impl Folder {
     /// - A folder with loose Rust files needs a label of its own.
     /// - A folder without code must be a subfolder whose name starts with the exercise's ID.
     pub(super) fn is_candidate(&self) -> bool {
-        let Some(label) = &self.label else {
+        let Some(label) = self.label.as_ref().filter(|_| !self.is_set_aside) else {
             return false;
         };
 

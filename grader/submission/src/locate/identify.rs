@@ -92,13 +92,17 @@ fn find_rust_file(folder: &Path, max_depth: usize) -> Option<String> {
     list_names(folder, max_depth).find(|name| name.ends_with(".rs"))
 }
 
-/// Returns the name of a file directly in `folder` that may be Rust code, even if it was saved as
-/// `lib.rs.txt`, `lib.rs~` or `LIB.RS`.
+/// Returns the name of a file directly in `folder` that [may be Rust code](is_likely_code).
 pub(super) fn find_likely_code(folder: &Path) -> Option<String> {
-    list_names(folder, 1).find(|name| {
-        let mut extensions = name.split(['.', '~']).skip(1);
-        extensions.any(|it| it.eq_ignore_ascii_case("rs")) && !is_archive(&folder.join(name))
-    })
+    list_names(folder, 1).find(|name| is_likely_code(&folder.join(name)))
+}
+
+/// Returns whether the file at `path` may be Rust code, even if it was saved as `lib.rs.txt`,
+/// `lib.rs~` or `LIB.RS`.
+pub(super) fn is_likely_code(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    let mut extensions = name.split(['.', '~']).skip(1);
+    extensions.any(|it| it.eq_ignore_ascii_case("rs")) && !is_archive(path)
 }
 
 /// Returns the sorted names of the entries down to `max_depth` in `folder`, without hidden ones.
@@ -160,8 +164,8 @@ fn match_slug(name: &str, name_words: &[String], id: &ExerciseId) -> Option<Matc
 /// qualify, the longest folder name wins.
 pub(crate) fn by_folder<'c>(path: &Path, course: &'c Sought) -> Option<&'c ExerciseId> {
     let mut matches = Vec::new();
-    for (id, setting) in course {
-        if let Some(folder) = setting
+    for (id, exercise) in course {
+        if let Some(folder) = &exercise.folder
             && path.ends_with(folder)
         {
             matches.push((id, folder.len()));
@@ -224,6 +228,14 @@ pub(crate) fn by_package(folder: &Path, course: &[ExerciseId]) -> Option<(Exerci
     by_name(&package_name(folder)?, course)
 }
 
+/// Like [`by_package`], but returns only an exercise that the package is clearly named after. A
+/// package such as `list_sort` may merely share a word with the exercise `list`.
+pub(super) fn clearly_by_package(folder: &Path, course: &[ExerciseId]) -> Option<ExerciseId> {
+    let (id, quality) = by_package(folder, course)?;
+    let is_clear = quality.is_whole_id() || id.number().is_some();
+    is_clear.then_some(id)
+}
+
 /// Returns whether `path` has a word that suggests a backup or a copy of the starter, such as
 /// `backup2` or `templates`.
 pub(crate) fn is_spare_copy(path: &str) -> bool {
@@ -262,7 +274,7 @@ fn split_number(name: &str) -> Option<(String, u32)> {
 }
 
 /// Splits a name into lowercase runs of letters and digits.
-fn words(name: &str) -> Vec<String> {
+pub(super) fn words(name: &str) -> Vec<String> {
     name.split(|c: char| !c.is_alphanumeric())
         .filter(|word| !word.is_empty())
         .map(str::to_lowercase)

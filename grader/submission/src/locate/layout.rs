@@ -6,6 +6,8 @@ use std::path::{Path, PathBuf};
 
 use super::folder::Folder;
 use super::identify::{self, Contents, Match};
+use super::likeness::Outline;
+use super::unnamed;
 use moulinette_host::workdir::Workdir;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
@@ -22,6 +24,8 @@ pub struct Layout {
     /// For each exercise, all folders that have a crate of the exercise, best first. This includes
     /// the folders in `exercises`.
     pub(crate) copies: BTreeMap<ExerciseId, Vec<Folder>>,
+    /// For each exercise, the folders that may hold it, but that seem to be the course's own code.
+    pub(crate) set_aside: BTreeMap<ExerciseId, Vec<Folder>>,
     /// The name of the uploaded folder or archive.
     pub(crate) name: String,
     /// All folders of the upload that have Rust code.
@@ -119,7 +123,7 @@ impl Layout {
         }
 
         let mut folders = Vec::from_iter(&self.with_code);
-        folders.retain(|folder| folder.holds(id));
+        folders.retain(|folder| folder.holds_work(id));
 
         // Backups count only if there is nothing else.
         let is_backup = |folder: &&Folder| identify::is_spare_copy(&folder.name);
@@ -171,13 +175,9 @@ impl Layout {
     /// Adds a note if the Cargo package in the folder `chosen` for the exercise `id` is named after
     /// another of the `recognised` exercises.
     fn note_other_package(&mut self, id: &ExerciseId, chosen: &Folder, recognised: &[ExerciseId]) {
-        let Some((other, quality)) = identify::by_package(&chosen.path, recognised) else {
-            return;
-        };
-
-        // A package such as `list_sort` may merely share a word with the exercise `list`.
-        let is_clearly_named = quality.is_whole_id() || other.number().is_some();
-        if other != *id && is_clearly_named {
+        if let Some(other) = identify::clearly_by_package(&chosen.path, recognised)
+            && other != *id
+        {
             self.notes.push(msg!(
                 "note-other-package",
                 exercise = id.as_str(),
@@ -206,11 +206,15 @@ impl Layout {
         ignored
     }
 
-    /// If one of the `graded` exercises has no code, records the folders outside all `candidates`,
-    /// the folders that may hold an exercise.
-    pub(super) fn find_unassigned_code(&mut self, graded: &[ExerciseId], candidates: &[&Folder]) {
-        let has_code = |id: &ExerciseId| self.with_code.iter().any(|folder| folder.holds(id));
-        let Some(missing) = graded.iter().find(|id| !has_code(id)) else {
+    /// Records the folders that may have been meant for one of the `missing` exercises, which are the
+    /// `graded` exercises without code. `candidates` are the folders that may hold an exercise.
+    pub(super) fn find_unassigned_code(
+        &mut self,
+        graded: &[ExerciseId],
+        missing: &[(&ExerciseId, Outline)],
+        candidates: &[&Folder],
+    ) {
+        let Some(&(first_missing, _)) = missing.first() else {
             return;
         };
 
@@ -222,7 +226,10 @@ impl Layout {
                 .any(|outer| used.contains(outer))
         });
         folders.retain(|it| !identify::is_other_homework(&it.name, graded));
-        self.unassigned_code = Some((missing.clone(), folders));
+
+        let unrelated = unnamed::find_unrelated(&folders, missing);
+        folders.retain(|it| it.project.as_ref().is_none_or(|it| !unrelated.contains(it)));
+        self.unassigned_code = Some((first_missing.clone(), folders));
     }
 
     /// Returns a note if an exercise has no code, while the upload has Rust files outside all
@@ -281,13 +288,15 @@ impl Layout {
 /// Returns whether a `note` on an upload says that some of the student's work may have been left
 /// out, or graded as another exercise.
 pub fn is_about_ungraded_work(note: &Message) -> bool {
-    const IDS: [&str; 9] = [
+    const IDS: [&str; 11] = [
         "files-no-known-file",
         "note-bad-archive",
         "note-invalid-file-name",
         "note-many-archives",
+        "note-other-crate",
         "note-other-package",
         "note-search-limit",
+        "note-set-aside",
         "note-unassigned-code",
         "note-unreadable",
         "note-upload-too-large",

@@ -58,7 +58,7 @@ impl Search {
     pub(super) fn walk(&mut self, root: Folder) -> Result<(), LoadError> {
         let mut queue = VecDeque::from([root]);
         while let Some(mut folder) = queue.pop_front() {
-            folder.contents = identify::contents(&folder.path);
+            folder.inspect();
             // Only the folder's name decides this, so it comes before the package's name is read.
             let is_exercise =
                 folder.depth > 0 && folder.has_own_label() && folder.contents == Contents::Crate;
@@ -244,6 +244,7 @@ impl Search {
         self.walk(Folder {
             path: destination,
             archived: true,
+            project: None,
             ..archive
         })
     }

@@ -6,17 +6,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use super::Sought;
 use super::folder::Folder;
 use super::identify::{Match, is_spare_copy};
 use crate::archive;
 use moulinette_model::ids::ExerciseId;
 
 /// Returns an exercise that several students have among the folders `with_code`, and its copies.
-/// `settings` has the `folder` setting of each exercise. Only an exercise that `is_graded` is
-/// returned.
+/// Only an exercise of `course` that `is_graded` is returned.
 pub(super) fn find(
     with_code: Vec<Folder>,
-    settings: &BTreeMap<ExerciseId, Option<String>>,
+    course: &Sought,
     is_graded: impl Fn(&ExerciseId) -> bool,
 ) -> Option<(ExerciseId, Vec<Folder>)> {
     let mut exercises: BTreeMap<ExerciseId, Vec<Folder>> = BTreeMap::new();
@@ -33,7 +33,7 @@ pub(super) fn find(
         copies.retain(|copy| Some(copy.contents) == best);
 
         // An exercise at the very path that the course prescribes shows a student's repository.
-        if let Some(Some(path)) = settings.get(id)
+        if let Some(path) = course.get(id).and_then(|it| it.folder.as_ref())
             && copies.iter().any(|copy| copy.name == *path)
         {
             return None;

@@ -52,7 +52,17 @@ fn find(path: &Path, wanted: &[&str]) -> Layout {
 }
 
 fn by_id(ids: &[ExerciseId]) -> Sought {
-    ids.iter().map(|id| (id.clone(), None)).collect()
+    ids.iter().map(|id| sought(id.as_str(), None)).collect()
+}
+
+/// Returns an exercise with this `id` and this `folder` setting.
+fn sought(id: &str, folder: Option<&str>) -> (ExerciseId, Exercise) {
+    let exercise = Exercise {
+        id: id.parse().unwrap(),
+        folder: folder.map(str::to_owned),
+        ..crate::fixtures::exercise()
+    };
+    (exercise.id.clone(), exercise)
 }
 
 fn chosen(layout: &Layout) -> Vec<&str> {
@@ -336,8 +346,7 @@ fn the_folder_setting_wins_over_similar_names() {
         ("one", "a/lab"),
         ("two", "b/lab"),
     ];
-    let course =
-        Sought::from(settings.map(|(id, folder)| (id.parse().unwrap(), Some(folder.to_owned()))));
+    let course = Sought::from(settings.map(|(id, folder)| sought(id, Some(folder))));
     let names = [
         "x/traits/09_from",
         "x/a/lab",
@@ -368,10 +377,10 @@ fn the_folder_setting_wins_over_similar_names() {
 #[test]
 fn other_packages_of_a_checkout_are_not_copies_of_an_exercise() {
     let course = Sought::from([
-        ("loops".parse().unwrap(), None),
-        ("from".parse().unwrap(), None),
-        ("intro_01".parse().unwrap(), Some("intro".to_owned())),
-        ("sort".parse().unwrap(), Some("a/first".to_owned())),
+        sought("loops", None),
+        sought("from", None),
+        sought("intro_01", Some("intro")),
+        sought("sort", Some("a/first")),
     ]);
     let upload = folder(&[]);
     for (name, package) in [
@@ -419,7 +428,7 @@ fn renamed_folder_and_package_are_found_beside_an_exercise_in_place() {
 
 #[test]
 fn a_class_is_told_from_a_student_with_copies() {
-    let course = Sought::from(["ex00", "ex01"].map(|id| (id.parse().unwrap(), None)));
+    let course = Sought::from(["ex00", "ex01"].map(|id| sought(id, None)));
     for (crates, is_class) in [
         ("ada/ex00 bob/ex00", true),
         ("all/ada/ex00 all/bob/work/ex00 all/cy/ex01", true),
@@ -439,7 +448,7 @@ fn a_class_is_told_from_a_student_with_copies() {
             moulinette_host::permissions::write(&file, "fn f() {}").unwrap();
         }
 
-        let layout = locate_copies(&upload, &course, &[], &[]).unwrap();
+        let layout = locate_copies(&upload, Origin::Upload, &course, &[], &[]).unwrap();
         let found = students::find(layout.with_code, &course, |_| true);
         assert_eq!(found.is_some(), is_class, "{crates}");
     }

@@ -12,6 +12,7 @@ use crate::{Attempt, Class, CohortError, Remark, RemarkKind, Row, Status, Studen
 use moulinette_course::catalog::Catalog;
 use moulinette_model::adjustment::Choice;
 use moulinette_model::attempts::AttemptRule;
+use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -159,11 +160,13 @@ fn review_upload(
             own_files.get(&exercise.id),
         ));
         remarks.extend(review_branch(upload, &exercise.id));
+        remarks.extend(review_rivals(upload, &exercise.id));
 
+        let settings = &catalog.packages[&exercise.id].exercise;
         let outcome = submission.exercises.get(&exercise.id);
-        remarks.extend(outcome.and_then(|outcome| review_limits(exercise, outcome, is_gap)));
+        remarks.extend(outcome.and_then(|it| review_unread_files(exercise, settings, it, is_gap)));
         if let Some(LoadOutcome::Received(sources)) = outcome
-            && sources.is_starter(&catalog.packages[&exercise.id].exercise)
+            && sources.is_starter(settings)
         {
             let text = msg!("remark-starter", id = exercise.id.as_str());
             remarks.push(Remark::new(RemarkKind::Starter, text));
@@ -235,15 +238,25 @@ fn review_misplaced_files(
     remarks
 }
 
-/// Returns a remark if a limit kept a file of `exercise` from being read, and the exercise may need
-/// that file. `outcome` is the result of reading the exercise.
-fn review_limits(exercise: &ExerciseScore, outcome: &LoadOutcome, is_gap: bool) -> Option<Remark> {
+/// Returns a remark if a file of `exercise` was not read, because of a limit or because it is in Git
+/// LFS, and the exercise may need that file. `outcome` is the result of reading the exercise.
+fn review_unread_files(
+    exercise: &ExerciseScore,
+    settings: &Exercise,
+    outcome: &LoadOutcome,
+    is_gap: bool,
+) -> Option<Remark> {
     let compiles = exercise.state == State::Graded && exercise.errors.is_empty();
-    if compiles && !is_gap {
-        return None;
+
+    let mut needed = Vec::from_iter(outcome.find_work_in_lfs(settings));
+    if !compiles || is_gap {
+        needed.extend(outcome.find_file_past_limit());
+    }
+    if !compiles {
+        needed.extend(outcome.list_lfs_pointers());
     }
 
-    let (path, reason) = outcome.find_file_past_limit()?;
+    let &(path, reason) = needed.first()?;
     let problem = msg!(
         "remark-past-limit",
         id = exercise.id.as_str(),
@@ -251,6 +264,17 @@ fn review_limits(exercise: &ExerciseScore, outcome: &LoadOutcome, is_gap: bool) 
         reason = reason.clone()
     );
     Some(describe_ungraded(problem, true))
+}
+
+/// Returns a remark if `upload` is a commit with other work on the exercise `id` in another folder.
+fn review_rivals(upload: &Upload, id: &ExerciseId) -> Option<Remark> {
+    let is_about_rivals = |text: &&Message| {
+        let is_about_exercise = text.args.get("id").is_some_and(|it| it.text == id.as_str());
+        text.id.as_deref() == Some("remark-rival-sources") && is_about_exercise
+    };
+    let mut texts = upload.found.notes.iter().map(|note| &note.text);
+    let text = texts.find(is_about_rivals)?;
+    Some(Remark::new(RemarkKind::Unread, text.clone()))
 }
 
 /// Returns a remark if `upload` is from a repository with newer work on the exercise `id` on another branch.

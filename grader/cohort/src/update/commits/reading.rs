@@ -138,12 +138,18 @@ impl Reading {
             LoadOutcome::Malformed(_) => true,
         };
 
+        let has_work_in_lfs = |(id, outcome): (&ExerciseId, &LoadOutcome)| {
+            let exercise = &catalog.packages[id].exercise;
+            outcome.find_work_in_lfs(exercise).is_some()
+        };
+
         self.versions.iter().any(|(found, submission)| {
             let has_remark = !found.notes.is_empty() || !found.newer_branches.is_empty();
             has_remark
                 || !list_own_exercises(submission, catalog).is_empty()
                 || submission.notes.iter().any(is_about_ungraded_work)
                 || submission.exercises.values().any(is_in_doubt)
+                || submission.exercises.iter().any(has_work_in_lfs)
         })
     }
 }

@@ -200,6 +200,15 @@ fn remarks_on_versions(all: &Versions) -> Vec<Remark> {
         let text = msg!("remark-other-sources", text = quote_all(&all.passed_over));
         remarks.push(Remark::new(RemarkKind::Attempts, text));
     }
+
+    for (id, folders) in &all.rivals {
+        let text = msg!(
+            "remark-rival-sources",
+            id = id.as_str(),
+            text = quote_all(folders)
+        );
+        remarks.push(Remark::new(RemarkKind::Attempts, text));
+    }
     remarks
 }
 

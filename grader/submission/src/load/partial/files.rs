@@ -9,9 +9,9 @@ use walkdir::{DirEntry, WalkDir};
 
 use super::Upload;
 use crate::completion::is_outside_build;
+use crate::file::{FileError, read_inside};
 use crate::is_host_fault;
 use crate::load::LoadLimits;
-use crate::load::file::{FileError, read_inside};
 use crate::locate::{Folder, LoadError};
 use crate::sources::file_name;
 use crate::targets;

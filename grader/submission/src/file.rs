@@ -1,4 +1,5 @@
-//! Reads one untrusted file, which may be a link, a named pipe, too large or not text.
+//! Reads one untrusted file, which may be a link, a named pipe, too large, not text or only a
+//! pointer of Git LFS.
 
 use std::fs::OpenOptions;
 use std::io::{self, Read};
@@ -10,9 +11,12 @@ use nix::fcntl::OFlag;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 
+/// The first line of the pointer that git has in place of a file which is stored in Git LFS.
+const LFS_POINTER_START: &[u8] = b"version https://git-lfs.github.com/spec/v1";
+
 /// The reason why a file of an upload was not loaded.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum FileError {
+pub(crate) enum FileError {
     /// The operating system could not read the file.
     #[error(transparent)]
     Io(#[from] io::Error),
@@ -23,7 +27,7 @@ pub(super) enum FileError {
 
 impl FileError {
     /// Returns the error as a message for a report. The text of an I/O error is not translated.
-    pub(super) fn into_message(self) -> Message {
+    pub(crate) fn into_message(self) -> Message {
         match self {
             Self::Io(error) => Message::from(error.to_string()),
             Self::Refused(message) => message,
@@ -33,8 +37,8 @@ impl FileError {
 
 /// Reads the regular file at `path` below `folder`, which must be a canonical path. The upload is
 /// untrusted, so this refuses a file of more than `limit` bytes, a special file such as a named
-/// pipe, and a link that leads out of `folder`.
-pub(super) fn read_inside(folder: &Path, path: &str, limit: u64) -> Result<Vec<u8>, FileError> {
+/// pipe, and a link that leads out of `folder`. It also refuses a pointer of Git LFS.
+pub(crate) fn read_inside(folder: &Path, path: &str, limit: u64) -> Result<Vec<u8>, FileError> {
     let real_path = folder.join(path).canonicalize()?;
     if !real_path.starts_with(folder) {
         return Err(FileError::Refused(msg!("files-linked-file")));
@@ -58,11 +62,14 @@ pub(super) fn read_inside(folder: &Path, path: &str, limit: u64) -> Result<Vec<u
 
     let mut bytes = Vec::new();
     file.take(limit).read_to_end(&mut bytes)?;
+    if bytes.starts_with(LFS_POINTER_START) {
+        return Err(FileError::Refused(msg!("files-lfs-pointer")));
+    }
     Ok(bytes)
 }
 
 /// Returns `bytes` as text. The error names the first line that is not UTF-8.
-pub(super) fn decode(bytes: &[u8]) -> Result<&str, FileError> {
+pub(crate) fn decode(bytes: &[u8]) -> Result<&str, FileError> {
     str::from_utf8(bytes).map_err(|error| {
         let valid = &bytes[..error.valid_up_to()];
         let line = valid.split(|byte| *byte == b'\n').count();
@@ -71,6 +78,6 @@ pub(super) fn decode(bytes: &[u8]) -> Result<&str, FileError> {
 }
 
 /// Removes the byte order mark, and converts Windows line endings.
-pub(super) fn normalize_text(text: &str) -> String {
+pub(crate) fn normalize_text(text: &str) -> String {
     text.trim_start_matches('\u{feff}').replace("\r\n", "\n")
 }
