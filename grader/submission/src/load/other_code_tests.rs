@@ -218,7 +218,7 @@ fn a_published_solution_is_no_attempt() {
         "solutions/lab2",
         "correction",
         "lab2-solution",
-        "week2/Corrigé/lab2",
+        "Corrigé/week2/lab2",
         "reference/lab2",
     ] {
         let solution = package(folder, "lab2", SOLVED);
@@ -239,6 +239,15 @@ fn a_published_solution_is_no_attempt() {
         assert_reads(&REPOSITORIES, &library(), &alone, "-?");
         assert_reads(&[Source::Upload], &library(), &alone, folder);
     }
+
+    // The folders of an upload may be successive versions.
+    let apart = [
+        package("first/lab2", "lab2", WORK),
+        package("second/solution/lab2", "lab2", SOLVED),
+    ];
+    assert_reads(&REPOSITORIES, &library(), &apart, "first/lab2");
+    let upload = read_from(Source::Upload, &library(), &apart);
+    assert_eq!(upload.versions.len(), 2);
 }
 
 #[test]
