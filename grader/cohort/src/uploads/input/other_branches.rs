@@ -10,7 +10,7 @@ use crate::uploads::found::NAME_SEPARATOR;
 use crate::uploads::work::{self, Work};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
-use moulinette_submission::load::{self, LoadLimits, LoadOutcome, Submission};
+use moulinette_submission::load::{self, LoadLimits, LoadOutcome, Origin, Submission};
 
 /// The work that some branches or tags have.
 pub(super) struct Branch {
@@ -37,7 +37,7 @@ pub(super) fn read(
     let mut all: Vec<Branch> = Vec::new();
     branches::visit_others(upload, &mut |names, folder| {
         let (limits, times) = (LoadLimits::default(), BTreeMap::new());
-        let read = load::read_versions(folder, exercises, known, &limits, &times);
+        let read = load::read_versions(folder, Origin::Commit, exercises, known, &limits, &times);
         let mut versions = read.map_err(io::Error::other)?.versions;
         let submission = versions.pop().expect("there is a version").submission;
 
