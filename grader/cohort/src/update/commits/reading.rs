@@ -169,11 +169,17 @@ impl Reading {
             LoadOutcome::Malformed(_) => true,
         };
 
+        let has_work_in_lfs = |(id, outcome): (&ExerciseId, &LoadOutcome)| {
+            let exercise = &catalog.packages[id].exercise;
+            outcome.find_work_in_lfs(exercise).is_some()
+        };
+
         self.versions.iter().any(|(found, submission)| {
             !found.notes.is_empty()
                 || !list_own_exercises(submission, catalog).is_empty()
                 || submission.notes.iter().any(is_about_ungraded_work)
                 || submission.exercises.values().any(is_in_doubt)
+                || submission.exercises.iter().any(has_work_in_lfs)
         })
     }
 }
