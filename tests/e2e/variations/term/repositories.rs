@@ -315,8 +315,14 @@ fn work_that_is_not_in_the_default_branchs_files_holds_the_mark() {
     assert_eq!(site.grades("term", "total"), ["100.00", "", "0.00", "", ""]);
     assert_contains(&printed, "limit of 256 MiB");
 
-    // A branch keeps the time at which it was collected.
+    // A merge after the late period is too late, but the instructor can count the branch.
     branch.git(&["merge", "--quiet", "work"], ago(0));
+    site.run(COLLECT).expect(70);
+    assert_eq!(week(&site, 1, "status")[1], "held");
+    site.write(
+        "term/week-1/adjustments.toml",
+        "[[choice]]\nstudent = 'branch'\nattempt = 1",
+    );
     site.run(COLLECT).expect(70);
     assert_eq!(week(&site, 1, "mark")[1], "100.00");
 }

@@ -89,6 +89,23 @@ fn a_student_whose_only_work_is_on_a_refused_branch_is_absent() {
 }
 
 #[test]
+fn a_branch_whose_work_cannot_be_read_has_an_unknown_mark() {
+    let make = || {
+        let mut class = Directory::new();
+        let (mut ada, roster) = ada(&class);
+        push(&mut ada, 50, -100);
+
+        let pointer = "version https://git-lfs.github.com/spec/v1\noid sha256:0\nsize 1\n";
+        class.fixture.write("ada/laptop/beta/src/part.rs", pointer);
+        ada.git("laptop", "commit --all --message=Example");
+        ada.git("laptop", "push origin main:work");
+        collect(&mut class, collection(&roster, 0));
+        class
+    };
+    check_answers(make, "unread", &["50", "unknown"]);
+}
+
+#[test]
 fn the_branch_that_most_use_is_advised_and_then_counts() {
     let mut class = Directory::new();
     let ids = ["ada", "bob", "cy"];

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::questions::{Alternative, Finding};
+use super::unread;
 use crate::decisions::adjustments;
 use crate::scoring::entry::{Entry, Scorer};
 use crate::uploads::found::NAME_SEPARATOR;
@@ -49,7 +50,12 @@ pub(super) fn review(scorer: &Scorer<'_>, entry: &Entry<'_>) -> Result<Vec<Findi
         };
 
         let alternative = match scorer.score_plainly(student, number)? {
-            Some(card) => compare(&card, own_card.as_ref(), number),
+            Some(card) => {
+                let remarks = unread::review_upload(scorer.class, scorer.catalog, upload, &card)?;
+                let has_unread_work = remarks.iter().any(|remark| remark.concern.is_doubt());
+                let unread = has_unread_work.then_some(Alternative::UnreadWork);
+                compare(&card, own_card.as_ref(), number).or(unread)
+            }
             None => Some(Alternative::UnreadWork),
         };
         if let Some(alternative) = alternative {

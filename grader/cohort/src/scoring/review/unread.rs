@@ -138,7 +138,7 @@ pub(super) fn list_imperfect(card: &Scorecard) -> Vec<&ExerciseScore> {
 }
 
 /// Returns the remarks on the parts of `upload` that were not graded. `card` is its scorecard.
-fn review_upload(
+pub(super) fn review_upload(
     class: &Class,
     catalog: &Catalog,
     upload: &Upload,

@@ -10,9 +10,10 @@ use std::{env, io};
 
 use jiff::Timestamp;
 
+use crate::disk::storage;
 use crate::scoring::review::list_own_exercises;
 use crate::uploads::git::{self, Commit, GitError};
-use crate::uploads::work::{self, Work};
+use crate::uploads::work;
 use crate::{Author, Found, Input};
 use moulinette_course::catalog::Catalog;
 use moulinette_host::workdir::Workdir;
@@ -37,9 +38,9 @@ pub(super) struct Reading {
     pub(super) hash: String,
     /// Each copy of the work that the commit has. There is usually one.
     pub(super) versions: Vec<(Found, Submission)>,
-    /// The digests of the graded sources of each copy.
-    pub(super) sources: Vec<Work>,
-    /// A digest of all files in the folders of the graded exercises.
+    /// A digest of the graded sources, and of the notes on code that may be work too.
+    pub(super) sources: String,
+    /// Like `sources`, with all files in the folders of the graded exercises.
     pub(super) exercise_files: String,
     /// The result of [`Self::may_have_work`].
     pub(super) has_work: bool,
@@ -125,12 +126,20 @@ impl<'a> Reader<'a> {
         let known = &self.catalog.rules.exercises;
 
         let mut versions = Vec::new();
-        let mut sources = Vec::new();
+        let mut sources = String::new();
         let mut exercise_files = String::new();
         for (mut found, submission) in input.load(&input.uploads[0], &self.exercises, known)? {
             let submission = submission.map_err(|error| blame(error.describe()))?;
             exercise_files += &work::digest_exercise_files(&submission);
-            sources.push(work::digest_sources(&submission, &ids));
+            sources += &storage::digest_json(&work::digest_sources(&submission, &ids));
+
+            let notes = submission
+                .notes
+                .iter()
+                .filter(|it| is_about_ungraded_work(it));
+            let doubts = storage::digest_json(&(&found.notes, Vec::from_iter(notes)));
+            exercise_files += &doubts;
+            sources += &doubts;
 
             // A link matters only where work is lacking.
             let has_all_work = self.exercises.iter().all(|(id, exercise)| {

@@ -185,7 +185,8 @@ impl Selection<'_> {
             is_alike(old) && old_hash == hash
         };
         let has_files = |old: &Upload| {
-            is_alike(old) && old.has_same_files(&new) && old.work.len() == new.work.len()
+            let has_same_reading = old.key == new.key && old.found.notes == new.found.notes;
+            is_alike(old) && has_same_reading && old.has_same_files(&new)
         };
 
         let uploads = &self.class.state.uploads;
@@ -202,7 +203,6 @@ impl Selection<'_> {
             }
             (None, Some(index)) => {
                 uploads[index].found.branch = new.found.branch;
-                uploads[index].found.notes = new.found.notes;
                 index
             }
             (None, None) => {

@@ -63,6 +63,7 @@ fn has_work(submission: &Submission, exercises: &BTreeMap<ExerciseId, Exercise>)
     exercises
         .iter()
         .any(|(id, exercise)| match submission.exercises.get(id) {
+            Some(outcome) if outcome.find_work_in_lfs(exercise).is_some() => true,
             Some(LoadOutcome::Received(sources)) => !sources.is_starter(exercise),
             _ => false,
         })
