@@ -15,7 +15,7 @@ mod publishing;
 mod seeking;
 mod topics;
 
-use ex06::{BrokerConfig, BrokerError, Message, MessageBroker};
+use ex06::{BrokerConfig, BrokerError, Message, MessageBroker, TopicConfig};
 use ex06_protocol::{
     Backlog, Broker, Client, Commit, Consumed, Contents, Drained, GiveBack, LINGER_MS, Place, Reader, Record, Refusal,
     Semantics, Share, Slot, TopicSettings, WAIT_MS, group_name, message_id, offset_entries,
@@ -27,6 +27,9 @@ use runner::sorting::sort;
 use runner::{real_time, trace};
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
+
+/// The `max_messages` of a poll that is to return all the messages of a short script.
+const LARGE_POLL: usize = 255;
 
 /// The arguments with which a member has joined its group.
 #[derive(Clone)]
@@ -175,7 +178,7 @@ impl Broker for Driver {
         retention_ms: Option<u64>,
         max_size: Option<usize>,
     ) -> Result<(), Refusal> {
-        let mut config = topics::default_config(ex06_protocol::topic_name(topic), partitions.max(1));
+        let mut config = default_config(ex06_protocol::topic_name(topic), partitions.max(1));
         config.retention_ms = retention_ms;
         config.max_message_size = max_size;
         topics::create_from(self, topic, config)
@@ -458,4 +461,14 @@ fn sleep(millis: u64) {
 /// Notes in the diagram that `millis` pass.
 fn note_time(millis: u64) {
     trace::note(format_args!("{millis} ms pass"));
+}
+
+/// Returns the configuration of a topic that has the broker's retention and size limit.
+fn default_config(name: String, partitions: u16) -> TopicConfig {
+    TopicConfig {
+        name,
+        partitions: partitions.into(),
+        retention_ms: None,
+        max_message_size: None,
+    }
 }

@@ -105,7 +105,7 @@ pub(super) fn discover_shares(driver: &mut Driver, group: Slot, topic: Slot) -> 
 fn poll_everything(driver: &mut Driver, client: Client, topic: &str) -> Vec<u32> {
     let mut partitions = VecSet::new();
     for _ in 0..driver.message_count {
-        let records = polling::poll(driver, client, polling::LARGE_POLL).unwrap_or_default();
+        let records = polling::poll(driver, client, super::LARGE_POLL).unwrap_or_default();
         if records.is_empty() {
             break;
         }

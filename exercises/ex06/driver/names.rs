@@ -1,7 +1,7 @@
 //! Calls with names that the script chooses. Each of their topics has one partition.
 
 use super::patience::insist;
-use super::{Driver, group_refusal, groups, polling, topics};
+use super::{Driver, default_config, group_refusal, groups, polling};
 use ex06_protocol::{Place, Reader, Record, Refusal, Semantics};
 
 /// The state of a reader that has joined its group.
@@ -24,9 +24,7 @@ fn take_held_offset(driver: &mut Driver, reader: &Reader) -> Option<u64> {
 /// Creates the reader's topic unless it exists, and joins the group.
 pub(super) fn subscribe(driver: &mut Driver, reader: Reader, semantics: Semantics) -> Result<(), Refusal> {
     // A topic that is wrongly refused shows in the later calls.
-    let _ = driver
-        .broker
-        .create_topic(topics::default_config(reader.topic.clone(), 1));
+    let _ = driver.broker.create_topic(default_config(reader.topic.clone(), 1));
     join(driver, reader, semantics)
 }
 

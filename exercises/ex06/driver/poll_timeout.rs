@@ -3,8 +3,7 @@
 //! Zero is cheapest, because an empty poll may wait. But a broker may stop looking for messages at its
 //! deadline, so the driver tries out timeouts once, on brokers of its own.
 
-use super::polling::LARGE_POLL;
-use super::{Driver, clock, topics};
+use super::{Driver, LARGE_POLL, clock, default_config};
 use ex06::{ConsumedMessage, DeliverySemantics};
 use std::sync::OnceLock;
 use std::time::Duration;
@@ -89,7 +88,7 @@ fn subscribed_driver() -> Driver {
 
     let names = Vec::from(TOPICS.map(str::to_owned));
     for name in &names {
-        let _ = broker.create_topic(topics::default_config(name.clone(), PARTITIONS));
+        let _ = broker.create_topic(default_config(name.clone(), PARTITIONS));
     }
 
     let semantics = DeliverySemantics::AtLeastOnce;

@@ -2,15 +2,13 @@
 
 use super::patience::insist;
 use super::poll_timeout::poll_timeout;
-use super::{Driver, Position, acks, clock, group_refusal, node_name};
+use super::{Driver, LARGE_POLL, Position, acks, clock, group_refusal, node_name};
 use ex06::{BrokerError, ConsumedMessage, DeliverySemantics};
 use ex06_protocol::{Batch, Client, Contents, Drained, Record, Refusal, Slot, dead_letter_name};
 use runner::collections::to_btree_map;
 use runner::sorting::sort_by_key;
 use runner::trace;
 
-/// The `max_messages` of a poll that is to return all the messages of a short script.
-pub(super) const LARGE_POLL: usize = 255;
 /// The `max_messages` of each poll in a drain.
 const DRAINING_POLL: usize = 2;
 /// The fewest empty rounds that end a drain.

@@ -1,20 +1,10 @@
 //! Creating, describing and deleting topics.
 
 use super::polling::read_dead_letters;
-use super::{Driver, topic_refusal};
+use super::{Driver, default_config, topic_refusal};
 use ex06::{BrokerError, TopicConfig};
 use ex06_protocol::{DEAD_LETTERS, Refusal, Slot, TopicSettings, dead_letter_name, topic_name};
 use runner::errors::*;
-
-/// Returns the configuration of a topic that has the broker's retention and size limit.
-pub(super) fn default_config(name: String, partitions: u16) -> TopicConfig {
-    TopicConfig {
-        name,
-        partitions: partitions.into(),
-        retention_ms: None,
-        max_message_size: None,
-    }
-}
 
 /// Creates a topic that has the broker's retention and size limit.
 pub(super) fn create(driver: &mut Driver, topic: Slot, partitions: u16) -> Result<(), Refusal> {
