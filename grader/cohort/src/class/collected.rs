@@ -28,6 +28,9 @@ pub(crate) struct Collected {
     /// that was collected from it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) former: Vec<(String, String)>,
+    /// Whether the repositories have the last work of the latest of those addresses.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) has_moved: bool,
     /// The reasons why a repository was not collected.
     pub(crate) failures: Vec<Message>,
     /// The reasons why a commit cannot be read.
@@ -78,6 +81,18 @@ pub(crate) enum Period {
     Open,
     /// A push would earn nothing.
     Closed,
+}
+
+impl Collected {
+    /// Returns whether the commits were selected like the `earlier` ones, from the same repositories or
+    /// from those that these have moved to.
+    pub(crate) fn continues(&self, earlier: &Self) -> bool {
+        let mut scope = self.scope.clone();
+        if self.has_moved {
+            scope.addresses.clone_from(&earlier.scope.addresses);
+        }
+        scope == earlier.scope && (self.scope == scope || self.former != earlier.former)
+    }
 }
 
 impl ClassState {

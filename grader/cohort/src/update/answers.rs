@@ -165,6 +165,22 @@ impl Update {
             );
             self.note(RemarkKind::Ignored, text);
         }
+
+        // The true time of one commit can raise a question about its parent, which nobody has seen yet.
+        if remarks.concern == RemarkKind::Unverified {
+            let mut answered = Vec::from_iter(&self.class.state.students);
+            answered.retain(|student| {
+                let mut edits = self.changes.iter().filter(|it| it.source == ADJUSTMENTS);
+                student.attempts.iter().any(|it| it.has_chosen_time)
+                    && edits.any(|it| it.concerns(student))
+            });
+            found.retain(|it| {
+                answered
+                    .iter()
+                    .all(|student| it.student.as_ref() != Some(&student.id))
+            });
+        }
+
         found.retain(|acceptance| self.class.state.accepted.insert(acceptance.clone()));
         self.changes.extend(describe(&found, LISTED, ACCEPTED));
         Ok(())

@@ -12,7 +12,7 @@ use super::Update;
 use crate::class::collected::{Collected, Period, Scope};
 use crate::class::deadline::Deadline;
 use crate::scoring::review::costs_points;
-use crate::uploads::git::{Log, Store};
+use crate::uploads::git::{self, Log, Store};
 use crate::{Class, ClassState, CohortError, StudentId};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::locale::msg;
@@ -125,7 +125,12 @@ impl Sources<'_> {
 
         let mut timelines = Vec::new();
         for address in &scope.addresses {
-            let timeline = Timeline::read(&self.store, &self.log, address, &collected.former)?;
+            let mut addresses = self.list_predecessors(address, &collected.former, &scope)?;
+            let latest = collected.former.last().map(|(old, _)| old.as_str());
+            collected.has_moved |= latest.is_some() && addresses.last().copied() == latest;
+
+            addresses.push(address);
+            let timeline = Timeline::read(&self.store, &self.log, &addresses)?;
             if scope.reference == Reference::DefaultBranch && timeline.lacks_default_branch() {
                 let text = msg!("remark-no-default-branch", name = address.as_str());
                 collected.failures.push(text);
@@ -163,6 +168,54 @@ impl Sources<'_> {
             }
         }
         Ok(Collected { scope, ..collected })
+    }
+
+    /// Returns those `former` addresses, oldest first, that the repository at `address` continues.
+    fn list_predecessors<'f>(
+        &self,
+        address: &'f str,
+        former: &'f [(String, String)],
+        scope: &Scope,
+    ) -> Result<Vec<&'f str>, CohortError> {
+        let mut predecessors = Vec::new();
+        let mut successor = address;
+        for (old, hash) in former.iter().rev() {
+            if self.has_work(successor, (old, hash), scope)? {
+                predecessors.insert(0, old.as_str());
+                successor = old;
+            }
+        }
+        Ok(predecessors)
+    }
+
+    /// Returns whether the repository at `address` has the work `hash` from the address `old`, either as
+    /// a commit or as the files that it was first collected with.
+    fn has_work(
+        &self,
+        address: &str,
+        (old, hash): (&str, &str),
+        scope: &Scope,
+    ) -> Result<bool, CohortError> {
+        let find_first_tip = |address: &str| -> Result<Option<String>, CohortError> {
+            let history = self.store.read_history(address)?;
+            let mut tips = history.collections.iter().map(|it| &it.tips);
+            Ok(tips.find_map(|tips| tips.find(&scope.reference)).cloned())
+        };
+        let [copy, old_copy] = [address, old].map(|it| self.store.locate_copy(it));
+
+        // The old repository may itself have got only the files of that commit.
+        let mut hash = hash.to_owned();
+        if !git::has_commit(&old_copy, &hash) {
+            hash = find_first_tip(old)?.unwrap_or(hash);
+        }
+        if git::has_commit(&copy, &hash) {
+            return Ok(true);
+        }
+
+        let reader = Reader::new(address, self.catalog);
+        let read_sources = |copy, hash: &str| Some(reader.read(copy, hash).ok()?.sources.clone());
+        let sources = find_first_tip(address)?.and_then(|tip| read_sources(&copy, &tip));
+        Ok(sources.is_some() && sources == read_sources(&old_copy, &hash))
     }
 
     /// Records in `collected` how the last collection of the repository at `address` has ended.

@@ -17,7 +17,9 @@ use crate::class::waiting::{self, Notice, TypedMarks};
 use crate::disk::layout::{ADJUSTMENTS, MARKS};
 use crate::outputs::summary::Summaries;
 use crate::scoring::entry::{Scorer, stream};
-use crate::{Class, ClassState, CohortError, Outcome, Status, Student, StudentId, Upload};
+use crate::{
+    Class, ClassState, CohortError, Outcome, RemarkKind, Status, Student, StudentId, Upload,
+};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::command_line::CommandLine;
 use moulinette_model::locale::msg;
@@ -160,7 +162,7 @@ impl Update {
         let mut students = Vec::from_iter(&state.students);
         students.retain(|student| {
             let outcome = state.marks.get(&student.id);
-            outcome.is_some_and(is_final)
+            outcome.is_some_and(|it| is_final(it) || is_held_by_failure(it))
                 && !student.is_unmatched_author
                 && !has_new_work(saved, state, student)
         });
@@ -207,7 +209,7 @@ impl Update {
                 Status::Held => new.held_mark,
                 _ => new.marks.overall.filter(|_| is_final(new)),
             };
-            return mark != old.marks.overall;
+            return mark != old.marks.overall.or(old.held_mark);
         }
 
         match new.status {
@@ -262,13 +264,19 @@ fn is_final(outcome: &Outcome) -> bool {
     matches!(outcome.status, Status::Graded | Status::Empty) || outcome.counts_as_zero
 }
 
+/// Returns whether a mark is held because a repository or an upload could not be read. The mark may have
+/// been final before, so an outage must not let an edit through.
+fn is_held_by_failure(outcome: &Outcome) -> bool {
+    outcome.status == Status::Held && outcome.concerns.contains(&RemarkKind::Failed)
+}
+
 /// Returns whether `student` has an attempt in the `new` state that came after the `saved` state, or
 /// that the instructor has asked to grade again.
 fn has_new_work(saved: &ClassState, new: &ClassState, student: &Student) -> bool {
     // Another due date or address selects other commits, although nobody has pushed.
-    let [old_scope, scope] =
-        [saved, new].map(|it| it.collected.get(&student.id).map(|it| &it.scope));
-    let has_same_scope = old_scope.is_none() || old_scope == scope;
+    let [earlier, collected] = [saved, new].map(|it| it.collected.get(&student.id));
+    let has_same_scope =
+        earlier.is_none_or(|earlier| collected.is_some_and(|it| it.continues(earlier)));
 
     let recorded_count = new.marks.get(&student.id).map_or(0, |it| it.attempts);
     let was_interrupted =

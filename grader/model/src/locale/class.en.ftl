@@ -165,7 +165,7 @@ remark-unmerged-branch = { $id } has newer work on the branch { $branch }, which
 remark-better-branch = the work on `{ $branch }` would earn more, but that is not the branch that counts
 remark-partly-better-branch = the work on `{ $branch }` may add points, but that is not the branch that counts; have the student merge it, or set the mark with an adjustment
 remark-common-branch = most students have better work on `{ $name }`; if it should count for all, give the assignment in course.toml that name as its `branch` or `tag`
-remark-answer-times = { $mark } if several commits came only when they were first seen, with { $text }
+remark-answer-times = { $mark } if the commits came at these times, with { $text }, or the true times
 remark-choice-of-time = a `[[choice]]` that has `{ $target }`, `attempt = { $number }` and `submitted_at = { $time }`
 remark-collected-early = last collected before the due time, so the work may still change; collect again after that time
 remark-unverified = the commit { $name } counts as made on { $time }, but was first seen on { $date }

@@ -165,7 +165,7 @@ remark-unmerged-branch = { $id } a du travail plus récent sur la branche { $bra
 remark-better-branch = le travail de `{ $branch }` rapporterait davantage, mais ce n'est pas la branche qui compte
 remark-partly-better-branch = le travail de `{ $branch }` pourrait ajouter des points, mais ce n'est pas la branche qui compte ; demandez à l'étudiant de la fusionner, ou fixez la note par un ajustement
 remark-common-branch = la plupart des étudiants ont un meilleur travail sur `{ $name }` ; s'il doit compter pour tous, donnez ce nom comme `branch` ou `tag` au devoir dans course.toml
-remark-answer-times = { $mark } si plusieurs commits ne sont arrivés que lorsqu'ils ont été vus, avec { $text }
+remark-answer-times = { $mark } si les commits sont arrivés à ces heures, avec { $text }, ou les heures exactes
 remark-choice-of-time = un `[[choice]]` qui contient `{ $target }`, `attempt = { $number }` et `submitted_at = { $time }`
 remark-collected-early = le dernier ramassage précède l'échéance, et le travail peut donc encore changer ; relancez le ramassage après l'échéance
 remark-unverified = le commit { $name } compte comme fait le { $time }, mais a été vu pour la première fois le { $date }

@@ -55,7 +55,74 @@ fn each_commit_in_a_gap_may_have_been_the_tip() {
         collect(&mut class, collection(&roster, DAY));
         class
     };
-    check_answers(make, "unverified", &["50", "100", "90"]);
+    check_answers(make, "unverified", &["50", "100"]);
+}
+
+#[test]
+fn the_true_time_of_a_commit_does_not_vouch_for_its_parent() {
+    let mut class = Directory::new();
+    let (mut ada, roster) = ada(&class);
+    collect(&mut class, collection(&roster, -DAY));
+    push(&mut ada, 100, -200);
+    push(&mut ada, 50, -100);
+    collect(&mut class, collection(&roster, DAY));
+
+    let late = |number| {
+        format!(
+            "[[choice]]\nstudent = 'ada'\nattempt = {number}\nsubmitted_at = 2024-01-15T09:00:00\n"
+        )
+    };
+    class.fixture.write("class/adjustments.toml", &late(2));
+    class.accept("unverified:ada");
+    assert_eq!(mark(&class), "held ");
+
+    // The better commit came in the same push, so it was never the tip.
+    class
+        .fixture
+        .write("class/adjustments.toml", &(late(1) + &late(2)));
+    class.accept("unverified:ada");
+    assert_eq!(mark(&class), "graded 45.00");
+}
+
+#[test]
+fn an_outage_does_not_let_a_waiting_edit_through() {
+    let mut class = Directory::new();
+    let (mut ada, roster) = ada(&class);
+    collect(&mut class, collection(&roster, 0));
+    push(&mut ada, 50, 100);
+    collect(&mut class, collection(&roster, DAY));
+
+    class.course = runs::edited_course("percent_per_day = 10", "percent_per_day = 20");
+    let offline = class.fixture.path("offline");
+    fs::rename(ada.server(), &offline).unwrap();
+    class.cohort(&collection(&roster, 2 * DAY)).unwrap_err();
+    assert_eq!(mark(&class), "held ");
+
+    fs::rename(&offline, ada.server()).unwrap();
+    class.cohort(&collection(&roster, 3 * DAY)).unwrap_err();
+    assert_eq!(mark(&class), "graded 45.00");
+}
+
+#[test]
+fn a_fresh_repository_with_the_same_files_continues_a_history_and_takes_new_work() {
+    let mut class = Directory::new();
+    let (mut ada, roster) = ada(&class);
+    push(&mut ada, 50, -100);
+    collect(&mut class, collection(&roster, 0));
+
+    let mut fresh = Student::new(class.fixture.path("fresh"));
+    push(&mut fresh, 50, 100);
+    collect(
+        &mut class,
+        collection(&write_roster([("ada", &fresh)]), DAY),
+    );
+    assert_eq!(mark(&class), "graded 50.00");
+
+    push(&mut fresh, 100, DAY + 100);
+    fs::rename(fresh.server(), class.fixture.path("fresh/moved")).unwrap();
+    let moved = roster.replace("ada/server", "fresh/moved");
+    collect(&mut class, collection(&moved, 2 * DAY));
+    assert_eq!(mark(&class), "graded 80.00");
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Finds reasons to doubt the work that was collected from a repository.
 
 use std::cmp::Reverse;
+use std::slice;
 
 use jiff::Timestamp;
 
@@ -57,15 +58,28 @@ pub(super) fn review_times(
     };
     let deadline = Deadline::new(rules, student.last_due_date(scorer.catalog));
     let open = list_open_times(state, student, &deadline, &contenders);
-    let all_late = Vec::from_iter(open.iter().map(|it| (it.number, it.latest)));
+
+    // If commits came late, the one before them takes their place. The answer then says that it was on
+    // time, since that would otherwise be the next question.
+    let suppose_late = |late: &[OpenTime<'_>]| {
+        let mut times = Vec::from_iter(late.iter().map(|it| (it.number, it.latest)));
+        let mut others = open
+            .iter()
+            .filter(|it| late.iter().all(|late| late.number != it.number));
+        let successor = others.find(|it| deadline.is_met_by(it.selected.time));
+        let successor = successor.filter(|it| !contenders.contains(&it.number));
+        times.extend(successor.map(|it| (it.number, it.selected.time)));
+
+        match times[..] {
+            [(number, time)] => Alternative::Time(number, time),
+            _ => Alternative::Times(times),
+        }
+    };
 
     let mut findings = Vec::new();
     for time in open.iter().filter(|it| contenders.contains(&it.number)) {
-        // If a commit came late, the one before it takes its place, and may have come late too.
-        let mut alternatives = vec![Alternative::Time(time.number, time.latest)];
-        for count in 2..=all_late.len() {
-            alternatives.push(Alternative::Times(all_late[..count].to_vec()));
-        }
+        let mut alternatives = vec![suppose_late(slice::from_ref(time))];
+        alternatives.extend((2..=open.len()).map(|count| suppose_late(&open[..count])));
 
         let text = msg!(
             "remark-unverified",

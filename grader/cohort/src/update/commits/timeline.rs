@@ -7,7 +7,7 @@ use jiff::Timestamp;
 
 use crate::CohortError;
 use crate::class::deadline::Deadline;
-use crate::uploads::git::{self, Collection, Log, Store};
+use crate::uploads::git::{Collection, Log, Store};
 use moulinette_model::rules::Reference;
 
 /// The collections of one repository, under its present and its earlier addresses.
@@ -31,25 +31,13 @@ pub(super) struct Push<'a> {
 }
 
 impl Timeline {
-    /// Reads the collections of `address`. They continue those of each `former` address whose last
-    /// work the repository has.
-    pub(super) fn read(
-        store: &Store,
-        log: &Log,
-        address: &str,
-        former: &[(String, String)],
-    ) -> Result<Self, CohortError> {
-        let copy = store.locate_copy(address);
-        let continued = former
-            .iter()
-            .filter(|(_, hash)| git::has_commit(&copy, hash));
-        let addresses = continued.map(|(old, _)| old.as_str()).chain([address]);
-
+    /// Reads the collections of `addresses`, which one repository has had in this order.
+    pub(super) fn read(store: &Store, log: &Log, addresses: &[&str]) -> Result<Self, CohortError> {
         let mut timeline = Self {
             collections: Vec::new(),
         };
         let mut last_visit = None;
-        for address in addresses {
+        for &address in addresses {
             let mut collections = store.read_history(address)?.collections;
             if let Some(first) = collections.first_mut() {
                 // Another student's line may still have the old address.

@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 
 use super::Scorer;
+use crate::class::deadline::Deadline;
 use crate::{Attempt, CohortError, Student};
-use moulinette_score::late;
 
 impl Scorer<'_> {
     /// Returns the numbers, from 1, of the attempts among which the course's rule selects. Of equal
@@ -20,24 +20,28 @@ impl Scorer<'_> {
         Ok(numbers)
     }
 
-    /// Returns whether `attempt` is a commit that another has replaced before the due time.
+    /// Returns whether `attempt` is a commit that another has replaced before the due time, or that was
+    /// never a tip, because it came together with a later commit.
     pub(super) fn is_superseded(&self, student: &Student, attempt: &Attempt) -> bool {
         let state = &self.class.state;
-        let rank_on_time = |attempt: &Attempt| {
+        let place = |attempt: &Attempt| {
             let rank = state.find_selected(student, attempt)?.rank;
-            let time = attempt.submitted_at?;
-            let due = student.last_due_date(self.catalog);
-            let days_late = due.map_or(0, |due| late::count_days(&self.catalog.rules, due, time));
-            (days_late == 0 && !attempt.is_aside).then_some(rank)
+            Some((rank, attempt.submitted_at?)).filter(|_| !attempt.is_aside)
         };
-
-        let Some(own_rank) = rank_on_time(attempt) else {
+        let Some((own_rank, own_time)) = place(attempt) else {
             return false;
         };
-        student.attempts.iter().any(|other| {
-            let is_of_same_repository =
-                state.upload_of(other).name == state.upload_of(attempt).name;
-            is_of_same_repository && rank_on_time(other) > Some(own_rank)
+
+        let deadline = Deadline::new(&self.catalog.rules, student.last_due_date(self.catalog));
+        let repository = &state.upload_of(attempt).name;
+        let others = student
+            .attempts
+            .iter()
+            .filter(|it| state.upload_of(it).name == *repository);
+        others.filter_map(place).any(|(rank, time)| {
+            let are_on_time = deadline.is_met_by(own_time) && deadline.is_met_by(time);
+            let is_same_push = rank.0 == own_rank.0 && time == own_time;
+            rank > own_rank && (are_on_time || is_same_push)
         })
     }
 }
