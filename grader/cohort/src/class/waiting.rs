@@ -28,6 +28,12 @@ pub(crate) struct Notice {
     pub(crate) text: Message,
     /// The typed marks that wait. Their file may have been written anew since.
     pub(crate) typed_marks: TypedMarks,
+    /// The settings that the waiting edit changes, as a preview lists them.
+    #[serde(default)]
+    pub(crate) changes: BTreeSet<String>,
+    /// The students whose final marks the waiting edit would move.
+    #[serde(default)]
+    pub(crate) moved: BTreeSet<StudentId>,
 }
 
 /// Reads the notice of the class in `dir`. The next run replaces a damaged one.

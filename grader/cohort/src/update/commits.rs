@@ -12,7 +12,7 @@ use super::Update;
 use crate::class::collected::{Collected, Period, Scope};
 use crate::class::deadline::Deadline;
 use crate::scoring::review::costs_points;
-use crate::uploads::git::{self, Log, Store};
+use crate::uploads::git::{self, Ancestry, Log, Store};
 use crate::{Class, ClassState, CohortError, StudentId};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::locale::msg;
@@ -189,7 +189,7 @@ impl Sources<'_> {
     }
 
     /// Returns whether the repository at `address` has the work `hash` from the address `old`, either as
-    /// a commit or as the files that it was first collected with.
+    /// a commit or as files that it had before it was first collected.
     fn has_work(
         &self,
         address: &str,
@@ -213,9 +213,19 @@ impl Sources<'_> {
         }
 
         let reader = Reader::new(address, self.catalog);
-        let read_sources = |copy, hash: &str| Some(reader.read(copy, hash).ok()?.sources.clone());
-        let sources = find_first_tip(address)?.and_then(|tip| read_sources(&copy, &tip));
-        Ok(sources.is_some() && sources == read_sources(&old_copy, &hash))
+        let (Ok(work), Some(tip)) = (reader.read(&old_copy, &hash), find_first_tip(address)?)
+        else {
+            return Ok(false);
+        };
+        let ancestry = Ancestry::read(&copy, &tip, None).unwrap_or_default();
+        let changes = ancestry.list_changes(&copy, None, &work.list_folders());
+
+        let has_files = |hash: &str| {
+            reader
+                .read(&copy, hash)
+                .is_ok_and(|it| it.sources == work.sources)
+        };
+        Ok(changes.unwrap_or_default().into_iter().any(has_files))
     }
 
     /// Records in `collected` how the last collection of the repository at `address` has ended.

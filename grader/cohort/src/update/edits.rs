@@ -40,6 +40,8 @@ pub struct WaitingEdit {
     typed_marks: TypedMarks,
     /// The settings that differ and the marks that would move, as a preview lists them.
     details: String,
+    /// Each setting that differs.
+    changes: BTreeSet<String>,
     /// Whether the late policy differs.
     has_other_late_policy: bool,
     /// Whether markers have changed points of the students in `moved`.
@@ -75,7 +77,9 @@ impl Update {
         edit.has_other_late_policy = self.changes.iter().any(|it| it.key.starts_with("late."));
         edit.heirs = list_heirs(saved, &self.class.state);
         edit.revealed = self.list_revealed_checks(saved, catalog);
+        edit.changes = self.changes.iter().map(ToString::to_string).collect();
         if self.left_out.is_none() {
+            edit.moved.extend(self.recall_moved(saved, &edit.changes));
             edit.typed_marks = self.recall_typed_marks();
             edit.typed_marks.extend(self.find_typed_marks()?);
         }
@@ -133,13 +137,33 @@ impl Update {
             Some(edit) => Notice {
                 text: msg!("remark-edit-waits", command = command),
                 typed_marks: edit.typed_marks.clone(),
+                changes: edit.changes.clone(),
+                moved: edit.moved.clone(),
             },
             None => Notice {
                 text: msg!("remark-run-stopped", command = command),
                 typed_marks: self.recall_typed_marks(),
+                ..waiting::read(&self.class.dir).unwrap_or_default()
             },
         };
         Ok(notice.post(&self.class)?)
+    }
+
+    /// Returns the students with new work whose marks the waiting edit would move, if `changes` still
+    /// have that edit. These marks cannot be compared in this run, but a push must not apply the edit.
+    fn recall_moved(&self, saved: &ClassState, changes: &BTreeSet<String>) -> Vec<StudentId> {
+        let notice = waiting::read(&self.class.dir).unwrap_or_default();
+        if notice.changes.is_empty() || !notice.changes.is_subset(changes) {
+            return Vec::new();
+        }
+
+        let state = &self.class.state;
+        let students = state
+            .students
+            .iter()
+            .filter(|it| notice.moved.contains(&it.id));
+        let with_new_work = students.filter(|student| has_new_work(saved, state, student));
+        with_new_work.map(|student| student.id.clone()).collect()
     }
 
     /// Returns the saved state, if it has marks that edits must not move.

@@ -85,7 +85,7 @@ fn the_true_time_of_a_commit_does_not_vouch_for_its_parent() {
 }
 
 #[test]
-fn an_outage_does_not_let_a_waiting_edit_through() {
+fn neither_an_outage_nor_a_push_lets_a_waiting_edit_through() {
     let mut class = Directory::new();
     let (mut ada, roster) = ada(&class);
     collect(&mut class, collection(&roster, 0));
@@ -101,6 +101,27 @@ fn an_outage_does_not_let_a_waiting_edit_through() {
     fs::rename(&offline, ada.server()).unwrap();
     class.cohort(&collection(&roster, 3 * DAY)).unwrap_err();
     assert_eq!(mark(&class), "graded 45.00");
+
+    push(&mut ada, 0, 3 * DAY + 100);
+    class.cohort(&collection(&roster, 4 * DAY)).unwrap_err();
+    assert_eq!(mark(&class), "graded 45.00");
+}
+
+#[test]
+fn a_reset_makes_an_earlier_commit_the_latest_attempt() {
+    let mut class = Directory::new();
+    class.course = runs::course("attempts = 'latest'");
+    let (mut ada, roster) = ada(&class);
+    push(&mut ada, 100, -100);
+    collect(&mut class, collection(&roster, 0));
+    push(&mut ada, 50, 100);
+    collect(&mut class, collection(&roster, DAY));
+    assert_eq!(mark(&class), "graded 45.00");
+
+    ada.git("laptop", "reset --hard HEAD~1");
+    ada.push();
+    collect(&mut class, collection(&roster, 2 * DAY));
+    assert_eq!(mark(&class), "graded 100.00");
 }
 
 #[test]
@@ -112,6 +133,7 @@ fn a_fresh_repository_with_the_same_files_continues_a_history_and_takes_new_work
 
     let mut fresh = Student::new(class.fixture.path("fresh"));
     push(&mut fresh, 50, 100);
+    push(&mut fresh, 0, 200);
     collect(
         &mut class,
         collection(&write_roster([("ada", &fresh)]), DAY),
@@ -138,7 +160,7 @@ fn a_tip_that_a_forced_push_removes_in_a_gap_may_be_gone_at_the_due_time() {
         collect(&mut class, collection(&roster, DAY));
         class
     };
-    check_answers(make, "unverified", &["100", "90"]);
+    check_answers(make, "unverified", &["100", "50"]);
 }
 
 #[test]

@@ -123,9 +123,7 @@ impl Search<'_> {
         ancestry: &Ancestry,
         newest: &[Candidate],
     ) -> Vec<Candidate> {
-        let versions = newest.iter().flat_map(|it| &it.reading.versions);
-        let folders = versions.flat_map(|(_, submission)| submission.folders.values());
-        let folders = BTreeSet::from_iter(folders.map(String::as_str));
+        let folders = BTreeSet::from_iter(newest.iter().flat_map(|it| it.reading.list_folders()));
         let Some(tip) = ancestry.tip().filter(|_| !folders.is_empty()) else {
             return Vec::new();
         };

@@ -1,7 +1,7 @@
 //! Reads a commit as an upload.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::DirBuilder;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
@@ -165,6 +165,12 @@ impl<'a> Reader<'a> {
 }
 
 impl Reading {
+    /// Returns the folders in which the commit has the exercises.
+    pub(super) fn list_folders(&self) -> BTreeSet<&str> {
+        let folders = self.versions.iter().flat_map(|(_, it)| it.folders.values());
+        folders.map(String::as_str).collect()
+    }
+
     /// Returns whether the commit has more than the starters, or may have work that was not read. A
     /// student has a repository from the first day, so any other commit is no attempt.
     fn may_have_work(&self, catalog: &Catalog) -> bool {

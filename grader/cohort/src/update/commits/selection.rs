@@ -62,13 +62,6 @@ impl Selection<'_> {
             self.add_other_work(name, candidate, &counting, &mut others);
         }
 
-        // Work that came back after it was replaced is one upload, which counts with its later time.
-        let is_back = |it: &mut Candidate| {
-            let mut hashes = counting.iter().map(|other| &other.reading.hash);
-            hashes.any(|hash| *hash == it.reading.hash)
-        };
-        replaced.take_if(is_back);
-
         for candidate in replaced.iter().chain(&earlier).chain(&counting) {
             self.store(candidate, None)?;
         }
@@ -161,20 +154,18 @@ impl Selection<'_> {
             let new = self.class.store_upload(found, submission)?;
             let upload = self.add_upload(new);
 
-            if !self.is_selected(upload) {
-                self.collected.selected.push(Selected {
-                    upload,
-                    rank: candidate.rank,
-                    time: candidate.time,
-                    found_at: candidate.found_at,
-                });
-            }
+            self.collected.selected.push(Selected {
+                upload,
+                rank: candidate.rank,
+                time: candidate.time,
+                found_at: candidate.found_at,
+            });
         }
         Ok(())
     }
 
-    /// Adds `new` to the class, unless an upload has its commit, or has its files and is not selected
-    /// yet. Returns the index of the upload.
+    /// Adds `new` to the class, unless an upload that is not selected yet has its commit or its files.
+    /// Returns the index of the upload. A commit that a reset brings back is a second upload.
     fn add_upload(&mut self, new: Upload) -> usize {
         let is_alike = |old: &Upload| {
             let has_same_role = old.found.branch.is_some() == new.found.branch.is_some();
@@ -190,9 +181,9 @@ impl Selection<'_> {
         };
 
         let uploads = &self.class.state.uploads;
-        let with_commit = uploads.iter().position(has_commit);
-        let with_files =
-            (0..uploads.len()).find(|&it| has_files(&uploads[it]) && !self.is_selected(it));
+        let unselected = || (0..uploads.len()).filter(|&index| !self.is_selected(index));
+        let with_commit = unselected().find(|&index| has_commit(&uploads[index]));
+        let with_files = unselected().find(|&index| has_files(&uploads[index]));
 
         let uploads = &mut self.class.state.uploads;
         match (with_commit, with_files) {

@@ -40,7 +40,7 @@ impl Scorer<'_> {
             .filter(|it| state.upload_of(it).name == *repository);
         others.filter_map(place).any(|(rank, time)| {
             let are_on_time = deadline.is_met_by(own_time) && deadline.is_met_by(time);
-            let is_same_push = rank.0 == own_rank.0 && time == own_time;
+            let is_same_push = rank.0 == own_rank.0 && time <= own_time;
             rank > own_rank && (are_on_time || is_same_push)
         })
     }
