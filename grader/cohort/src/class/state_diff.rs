@@ -174,7 +174,11 @@ fn moved_times(
     let mut changes = Vec::new();
     for (index, (before, after)) in earlier.attempts.iter().zip(&student.attempts).enumerate() {
         let is_same_upload = old.upload_of(before).has_same_files(new.upload_of(after));
-        if is_same_upload && before.submitted_at != after.submitted_at {
+
+        // Only a choice is an edit of a commit's time, which otherwise follows from the collections.
+        let is_chosen = before.has_chosen_time || after.has_chosen_time;
+        let is_edit = is_chosen || new.upload_of(after).commit().is_none();
+        if is_same_upload && is_edit && before.submitted_at != after.submitted_at {
             changes.push(Change {
                 source: ROSTER.to_owned(),
                 key: format!("{} submitted_at of attempt {}", student.id, index + 1),

@@ -302,6 +302,14 @@ fn has_new_work(saved: &ClassState, new: &ClassState, student: &Student) -> bool
     let has_same_scope =
         earlier.is_none_or(|earlier| collected.is_some_and(|it| it.continues(earlier)));
 
+    // A reset brings no new upload, but makes another commit count.
+    let has_other_tips = earlier.zip(collected).is_some_and(|(earlier, collected)| {
+        collected.examined_count > earlier.examined_count && collected.selected != earlier.selected
+    });
+    if has_other_tips && has_same_scope && !saved.is_of_other_version() {
+        return true;
+    }
+
     let recorded_count = new.marks.get(&student.id).map_or(0, |it| it.attempts);
     let was_interrupted =
         saved.unannounced_changes.is_some() && student.attempts.len() > recorded_count;

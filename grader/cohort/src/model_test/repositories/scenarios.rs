@@ -108,6 +108,21 @@ fn neither_an_outage_nor_a_push_lets_a_waiting_edit_through() {
 }
 
 #[test]
+fn a_reset_before_the_due_time_is_new_work_and_no_edit() {
+    let mut class = Directory::new();
+    let (mut ada, roster) = ada(&class);
+    push(&mut ada, 100, -3 * DAY);
+    collect(&mut class, collection(&roster, -2 * DAY));
+    push(&mut ada, 50, -DAY - 100);
+    collect(&mut class, collection(&roster, -DAY));
+
+    ada.git("laptop", "reset --hard HEAD~1");
+    ada.push();
+    collect(&mut class, collection(&roster, 0));
+    assert_eq!(mark(&class), "graded 100.00");
+}
+
+#[test]
 fn a_reset_makes_an_earlier_commit_the_latest_attempt() {
     let mut class = Directory::new();
     class.course = runs::course("attempts = 'latest'");
