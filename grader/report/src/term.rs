@@ -16,7 +16,7 @@ pub struct TermPage {
     pub scale: Scale,
     /// The time for which the totals hold, as it is shown.
     pub time: String,
-    /// What the classes wait for, such as an edit that is not applied.
+    /// The reasons why classes wait, such as an edit that is not applied.
     pub notices: Vec<String>,
     /// The columns.
     pub assignments: Vec<Assignment>,

@@ -197,8 +197,8 @@ impl ClassState {
         last.unwrap_or(0) + 1
     }
 
-    /// Records `download`, and adds the uploads that the class does not have yet. Tells `occasion`
-    /// what the download has.
+    /// Records `download`, and adds the uploads that the class does not have yet. Notes the
+    /// download's uploads in `occasion`.
     fn add_download(&mut self, download: Download, occasion: &mut Occasion) {
         let number = self.next_download();
         let mut fact = DownloadFact {

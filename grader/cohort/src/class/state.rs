@@ -76,7 +76,7 @@ pub struct ClassState {
     pub(crate) removed: Vec<Student>,
     /// Every upload, in order of arrival.
     pub uploads: Vec<Upload>,
-    /// What downloads, rosters and worksheets have said about the uploads.
+    /// The facts about the uploads, from downloads, rosters and worksheets.
     #[serde(default)]
     pub(crate) facts: Facts,
     /// The entries of earlier downloads whose work the class lacks.

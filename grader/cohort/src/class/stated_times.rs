@@ -14,7 +14,7 @@ use crate::disk::time::MAX_ZONE_DIFFERENCE;
 use crate::uploads::roster::Line;
 use crate::{Attempt, ClassState, Student, StudentId, Upload};
 
-/// What a run has brought, besides the roster's lines.
+/// The circumstances in which a run brings the roster's lines.
 #[derive(Default)]
 pub(super) struct Occasion {
     /// Whether the instructor means to change the times that the class has.

@@ -24,7 +24,7 @@ pub(crate) type TypedMarks = BTreeMap<StudentId, f64>;
 /// The reason why the recorded marks of a class may not be the marks that its instructor wants.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Notice {
-    /// What waits, with the command that goes on.
+    /// The reason for waiting, with the command that goes on.
     pub(crate) text: Message,
     /// The typed marks that wait. Their file may have been written anew since.
     pub(crate) typed_marks: TypedMarks,

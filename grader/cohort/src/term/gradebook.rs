@@ -29,7 +29,7 @@ pub(super) struct Column {
     /// The name of the class directory, unless the assignment has no class yet.
     pub(super) folder: Option<String>,
     pub(super) weight: Weight,
-    /// What the class waits for, if anything.
+    /// The reason why the class waits, if it does.
     pub(super) notice: Option<Message>,
     /// Whether the class was graded for an assignment.
     has_assignment: bool,

@@ -1,6 +1,6 @@
 //! Selects the collected commits that become attempts.
 //!
-//! What counts is a tip that the server had: the tip at the due time, and each later tip that has
+//! Only tips that the server had count: the tip at the due time, and each later tip that has
 //! changed the graded files. Other branches and tags give attempts in the same way, which count only
 //! if the instructor chooses them. The selection follows from the collections alone, so it does not
 //! matter when a class is graded.

@@ -39,8 +39,8 @@ impl<'a> Truth<'a> {
         }
     }
 
-    /// Names the outcome if the student's `mark` is right, and otherwise says what is wrong. A student
-    /// who is held has no mark. `without_branches` is the mark once other branches are refused.
+    /// Names the outcome if the student's `mark` is right, and otherwise says what is wrong. A held
+    /// student has no mark. `without_branches` is the mark once other branches are refused.
     pub fn judge(
         &self,
         mark: Option<u32>,

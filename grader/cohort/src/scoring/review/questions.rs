@@ -21,7 +21,7 @@ pub(crate) struct Finding {
     alternatives: Vec<Alternative>,
 }
 
-/// What may be true in place of what the class has assumed.
+/// A possibility other than the class's assumption.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Alternative {
     /// The attempt with this number was handed in at this time.

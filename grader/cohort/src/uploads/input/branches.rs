@@ -84,8 +84,8 @@ pub(super) fn visit_others(
     Ok(())
 }
 
-/// Returns the path of a submodule that is not checked out in the repository in `upload`. A student
-/// who commits a folder with a repository of its own makes such a submodule, and pushes no file.
+/// Returns the path of a submodule that is not checked out in the repository in `upload`. Committing
+/// a folder with a repository of its own makes such a submodule, and none of its files is pushed.
 ///
 /// # Errors
 ///
