@@ -318,8 +318,5 @@ fn compare_with_moodle(scorer: &Scorer<'_>, row: &Row<'_>, time: Timestamp) -> O
 
 /// Returns the release date of the assignment that `catalog` grades.
 pub(crate) fn find_release(catalog: &Catalog) -> Option<Timestamp> {
-    let rules = &catalog.rules;
-    rules
-        .assignment(rules.selected_assignment.as_ref()?)?
-        .release
+    catalog.rules.selected()?.release
 }

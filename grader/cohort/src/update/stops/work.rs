@@ -57,7 +57,7 @@ fn count_marked_exercises(state: &ClassState, student: &Student, upload: &Upload
 pub(super) fn find_repeated_work(class: &Class, catalog: &Catalog) -> Option<Stop> {
     let rules = &catalog.rules;
     let term = term::find_around(&class.dir)?;
-    let own = rules.assignment(rules.selected_assignment.as_ref()?)?;
+    let own = rules.selected()?;
 
     let work = Vec::from_iter(list_last_uploads(&class.state).into_iter().flat_map(
         |(student, upload)| {
