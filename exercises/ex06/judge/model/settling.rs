@@ -199,9 +199,13 @@ impl Group {
     /// effect, these messages must come again.
     fn reject(&mut self, consumer: Slot, rejected: &[Held], must_take_effect: bool) {
         let holds_all = rejected.iter().all(|message| self.certainly_holds(consumer, message));
-        if must_take_effect && holds_all {
-            for message in rejected {
-                self.states_mut(&message.place, message.index + 1)[message.index].give_back();
+        for message in rejected {
+            let state = &mut self.states_mut(&message.place, message.index + 1)[message.index];
+            if must_take_effect && holds_all {
+                state.give_back();
+            } else if state.holder == Some(consumer) {
+                // The broker may leave the message with its holder until the timeout.
+                state.may_be_awaited = true;
             }
         }
 

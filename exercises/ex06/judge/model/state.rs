@@ -26,8 +26,8 @@ pub(super) struct State {
     pub is_replayed: bool,
     /// The message need not be delivered again.
     pub is_excused: bool,
-    /// The broker may have refused or ignored the last acknowledgement of the message, and so may
-    /// still wait for another.
+    /// The broker may have refused or ignored the last acknowledgement or rejection of the message,
+    /// and so may still wait for an acknowledgement.
     pub may_be_awaited: bool,
     /// The message must not be delivered again.
     pub is_settled: bool,
