@@ -80,32 +80,16 @@ impl Group {
     }
 
     /// Returns whether the broker may still wait for the holder of some message to acknowledge it.
+    /// Only an acknowledgement that has certainly taken effect rules that out.
     pub fn may_await_acknowledgement(&self) -> bool {
-        for (place, states) in &self.states {
-            for (index, state) in states.iter().enumerate() {
-                let is_unacknowledged = !state.is_excused || state.may_be_awaited;
-                let is_awaited = |holder| is_unacknowledged || self.has_yet_to_settle(holder, place, index);
-                if state.holder.is_some_and(is_awaited) {
-                    return true;
-                }
-            }
-        }
-        false
-    }
-
-    /// Returns whether `consumer` has received the message at `index` of a partition's log, and has
-    /// neither acknowledged nor rejected it.
-    fn has_yet_to_settle(&self, consumer: Slot, place: &Place, index: usize) -> bool {
-        let is_this_message = |held: &Held| held.index == index && held.place == *place;
-        let member = self.members.get(&consumer);
-        member.is_some_and(|member| member.held.iter().any(is_this_message))
+        let mut states = self.states.values().flatten();
+        states.any(|state| state.holder.is_some() && !state.is_settled)
     }
 
     /// Records an event, such as a rebalance, after which held messages may be delivered again.
     pub fn doubt_holders(&mut self) {
         for state in self.all_states_mut() {
             state.is_certain = false;
-            state.may_be_revoked = true;
         }
     }
 

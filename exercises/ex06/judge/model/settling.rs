@@ -110,18 +110,8 @@ impl Group {
     /// certainly takes effect, those that `consumer` certainly holds must not come again.
     fn acknowledge(&mut self, consumer: Slot, last: &Held, is_accepted: bool) {
         let takes_effect = is_accepted && self.certainly_holds(consumer, last);
-        let may_be_stale = !takes_effect && self.state(&last.place, last.index).may_be_revoked;
-
-        let covered = &mut self.states_mut(&last.place, last.index + 1)[..=last.index];
-        for (index, state) in covered.iter_mut().enumerate() {
-            let is_held = state.is_certainly_held_by(consumer);
-            state.is_settled |= takes_effect && is_held;
-
-            // A broker that has taken back `last` may ignore the call, and still count an earlier
-            // message as held.
-            let may_be_left_behind = may_be_stale && index < last.index && !state.is_settled;
-            let may_be_ignored = may_be_left_behind || (is_held && !takes_effect);
-            state.may_be_awaited = !is_accepted || may_be_ignored;
+        for state in &mut self.states_mut(&last.place, last.index + 1)[..=last.index] {
+            state.is_settled |= takes_effect && state.is_certainly_held_by(consumer);
         }
 
         self.excuse_up_to(consumer, last);
@@ -199,13 +189,9 @@ impl Group {
     /// effect, these messages must come again.
     fn reject(&mut self, consumer: Slot, rejected: &[Held], must_take_effect: bool) {
         let holds_all = rejected.iter().all(|message| self.certainly_holds(consumer, message));
-        for message in rejected {
-            let state = &mut self.states_mut(&message.place, message.index + 1)[message.index];
-            if must_take_effect && holds_all {
-                state.give_back();
-            } else if state.holder == Some(consumer) {
-                // The broker may leave the message with its holder until the timeout.
-                state.may_be_awaited = true;
+        if must_take_effect && holds_all {
+            for message in rejected {
+                self.states_mut(&message.place, message.index + 1)[message.index].give_back();
             }
         }
 

@@ -14,9 +14,6 @@ pub(super) struct State {
     /// Whether nothing has happened since the last delivery that could take the message from its
     /// holder.
     pub is_certain: bool,
-    /// An event since the last delivery, such as a `nack` or a rebalance, may have taken the message
-    /// from its holder.
-    pub may_be_revoked: bool,
     /// The message was given back, so it must come before messages that were never delivered.
     pub is_owed: bool,
     /// The message has timed out while its holder was the only member, and nobody has joined,
@@ -26,9 +23,6 @@ pub(super) struct State {
     pub is_replayed: bool,
     /// The message need not be delivered again.
     pub is_excused: bool,
-    /// The broker may have refused or ignored the last acknowledgement or rejection of the message,
-    /// and so may still wait for an acknowledgement.
-    pub may_be_awaited: bool,
     /// The message must not be delivered again.
     pub is_settled: bool,
     /// The message is settled once its holder leaves.
