@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::uploads::work::{self, NO_UPLOAD};
 use crate::{Class, CohortError};
 use moulinette_model::ids::ExerciseId;
-use moulinette_submission::load::{FileSet, LoadOutcome, Submission};
+use moulinette_submission::load::{self, FileSet, LoadOutcome, Submission};
 
 /// The contents of text files, by path.
 pub(crate) type Texts = BTreeMap<String, String>;
@@ -189,6 +189,24 @@ impl Class {
 }
 
 impl Files {
+    /// Returns the number of lines outside the graded sources that `other` lacks. A file that the class
+    /// does not keep counts as one line.
+    pub(crate) fn count_new_lines(&self, other: &Self) -> usize {
+        let known = other.list_ungraded_lines();
+        self.list_ungraded_lines().difference(&known).count()
+    }
+
+    fn list_ungraded_lines(&self) -> BTreeSet<&str> {
+        let mut lines = BTreeSet::from_iter(self.digests.values().map(String::as_str));
+        for (path, text) in &self.texts {
+            let is_manifest = path.ends_with("Cargo.toml");
+            if !self.graded.contains(path) && !is_manifest && !load::is_leftover(path) {
+                lines.extend(text.lines().map(str::trim).filter(|line| !line.is_empty()));
+            }
+        }
+        lines
+    }
+
     /// Returns whether `other` has the same texts, and no other digest is known for any file.
     fn is_same_work(&self, other: &Self) -> bool {
         let has_same_texts = work::list_texts(&self.texts) == work::list_texts(&other.texts);

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use super::Dice;
 use crate::{CohortError, Outcome, RemarkKind, StudentId};
 
-mod desk;
+pub mod desk;
 mod lms;
 mod runs;
 mod scenarios;

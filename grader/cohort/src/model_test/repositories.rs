@@ -10,6 +10,7 @@ use super::slips::runs::{Directory, Run};
 use moulinette_model::testing::seeds;
 
 mod habits;
+mod hand_marks;
 mod scenarios;
 mod truth;
 

@@ -83,6 +83,7 @@ pub(crate) fn collect(scorer: &Scorer<'_>, entry: &Entry<'_>) -> Result<Vec<Find
     }
     findings.extend(commits::review_times(scorer, row)?);
     findings.extend(branches::review(scorer, entry)?);
+    findings.extend(attempt::review_rivals(scorer, entry)?);
     if let Some(card) = &entry.card {
         // Report refused files, public signatures that differ from the starter's, and hidden checks
         // that the report leaves out until the due date.

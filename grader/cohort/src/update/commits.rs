@@ -16,6 +16,7 @@ use crate::uploads::git::{self, Ancestry, Log, Store};
 use crate::{Class, ClassState, CohortError, StudentId};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::locale::msg;
+use moulinette_model::message::Message;
 use moulinette_model::rules::Reference;
 
 mod candidates;
@@ -23,7 +24,7 @@ mod reading;
 mod selection;
 mod timeline;
 
-use reading::Reader;
+use reading::{ReadError, Reader};
 use selection::Selection;
 use timeline::Timeline;
 
@@ -125,7 +126,9 @@ impl Sources<'_> {
 
         let mut timelines = Vec::new();
         for address in &scope.addresses {
-            let mut addresses = self.list_predecessors(address, &collected.former, &scope)?;
+            let failures = &mut collected.failures;
+            let mut addresses =
+                self.list_predecessors(address, &collected.former, &scope, failures)?;
             let latest = collected.former.last().map(|(old, _)| old.as_str());
             collected.has_moved |= latest.is_some() && addresses.last().copied() == latest;
 
@@ -171,16 +174,18 @@ impl Sources<'_> {
     }
 
     /// Returns those `former` addresses, oldest first, that the repository at `address` continues.
+    /// Adds to `failures` why two repositories could not be compared.
     fn list_predecessors<'f>(
         &self,
         address: &'f str,
         former: &'f [(String, String)],
         scope: &Scope,
+        failures: &mut Vec<Message>,
     ) -> Result<Vec<&'f str>, CohortError> {
         let mut predecessors = Vec::new();
         let mut successor = address;
         for (old, hash) in former.iter().rev() {
-            if self.has_work(successor, (old, hash), scope)? {
+            if self.has_work(successor, (old, hash), scope, failures)? {
                 predecessors.insert(0, old.as_str());
                 successor = old;
             }
@@ -195,6 +200,7 @@ impl Sources<'_> {
         address: &str,
         (old, hash): (&str, &str),
         scope: &Scope,
+        failures: &mut Vec<Message>,
     ) -> Result<bool, CohortError> {
         let find_first_tip = |address: &str| -> Result<Option<String>, CohortError> {
             let history = self.store.read_history(address)?;
@@ -213,19 +219,29 @@ impl Sources<'_> {
         }
 
         let reader = Reader::new(address, self.catalog);
-        let (Ok(work), Some(tip)) = (reader.read(&old_copy, &hash), find_first_tip(address)?)
-        else {
+        let Some(tip) = find_first_tip(address)? else {
             return Ok(false);
         };
-        let ancestry = Ancestry::read(&copy, &tip, None).unwrap_or_default();
-        let changes = ancestry.list_changes(&copy, None, &work.list_folders());
-
-        let has_files = |hash: &str| {
-            reader
-                .read(&copy, hash)
-                .is_ok_and(|it| it.sources == work.sources)
+        let compare = || -> Result<bool, ReadError> {
+            let blame = |error| ReadError::of_git(&tip, error);
+            let work = reader.read(&old_copy, &hash)?;
+            let ancestry = Ancestry::read(&copy, &tip, None).map_err(blame)?;
+            let changes = ancestry.list_changes(&copy, None, &work.list_folders());
+            for hash in changes.map_err(blame)? {
+                if reader.read(&copy, hash)?.sources == work.sources {
+                    return Ok(true);
+                }
+            }
+            Ok(false)
         };
-        Ok(changes.unwrap_or_default().into_iter().any(has_files))
+
+        compare().or_else(|error| match error {
+            ReadError::Commit(reason) => {
+                failures.push(reason);
+                Ok(false)
+            }
+            ReadError::Host(error) => Err(error.into()),
+        })
     }
 
     /// Records in `collected` how the last collection of the repository at `address` has ended.

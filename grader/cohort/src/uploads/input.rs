@@ -266,7 +266,7 @@ impl Input {
             .and_then(|()| other_branches::read(&path, exercises, known, &latest.submission));
         let branches = branches.unwrap_or_else(|error| {
             let text = msg!("remark-unread-branches", reason = error.to_string());
-            found.notes.push(Remark::new(RemarkKind::Ignored, text));
+            found.notes.push(Remark::new(RemarkKind::Unread, text));
             Vec::new()
         });
         Ok((versions, branches))

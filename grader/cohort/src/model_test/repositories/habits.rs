@@ -161,6 +161,13 @@ impl Student {
         self.commit(options);
     }
 
+    /// Commits `text` as the written answer beside the code.
+    pub fn answer(&self, text: &str) {
+        let folder = Path::new(FILES[0]).ancestors().nth(2).unwrap();
+        self.write(folder.join("ANSWERS.md"), text);
+        self.commit("");
+    }
+
     pub fn push(&self) {
         self.git(
             "laptop",

@@ -9,20 +9,20 @@ use crate::model_test::slips::runs::{self, Directory, Run};
 
 const DUE: &str = "due = 2024-01-14T18:00:00\n";
 
-fn ada(class: &Directory) -> (Student, String) {
+pub fn ada(class: &Directory) -> (Student, String) {
     let student = Student::new(class.fixture.path("ada"));
     let roster = write_roster([("ada", &student)]);
     (student, roster)
 }
 
 /// Lets `student` push work that earns `percent`, these `minutes` after the due time.
-fn push(student: &mut Student, percent: u32, minutes: i64) {
+pub fn push(student: &mut Student, percent: u32, minutes: i64) {
     student.set_clock(minutes);
     student.work(percent, "");
     student.push();
 }
 
-fn mark(class: &Directory) -> String {
+pub fn mark(class: &Directory) -> String {
     format!(
         "{} {}",
         class.column("status")["ada"],

@@ -43,7 +43,17 @@ pub fn edited_course(old: &str, new: &str) -> Course {
     course_with(&RULES.replace(old, new))
 }
 
+/// Returns the course, in which half of the points of `beta` are for `design`, and given by hand.
+pub fn course_with_hand_marks() -> Course {
+    let design = "[[criterion]]\nid = 'design'\ntitle = 'Design'\npoints = 100\nmanual = true\n";
+    course_with_criteria(RULES, design)
+}
+
 fn course_with(rules: &str) -> Course {
+    course_with_criteria(rules, "")
+}
+
+fn course_with_criteria(rules: &str, criteria_of_beta: &str) -> Course {
     let rubric = |id: &str| {
         format!(
             "exercise = '{id}'\n[[criterion]]\nid = 'all'\ntitle = 'Example'\npoints = 100\n\
@@ -53,7 +63,7 @@ fn course_with(rules: &str) -> Course {
     let rubrics = [
         ("course.toml", rules.to_owned()),
         ("alpha.toml", rubric("alpha")),
-        ("beta.toml", rubric("beta")),
+        ("beta.toml", rubric("beta") + criteria_of_beta),
     ];
     fixture::course_with_starter(
         &["alpha", "beta"],

@@ -28,6 +28,7 @@ mod commits;
 mod first_time;
 mod inputs;
 mod manual;
+mod rivals;
 mod so_far;
 mod suspect_adjustments;
 mod team;
@@ -109,7 +110,8 @@ impl<'a> Scorer<'a> {
         let rules = self.rules_of(student);
         let automatic = self.mark_automatically(student, &rules)?;
 
-        let mut entry = self.add_hand_marks(automatic, &rules)?;
+        let marked = self.add_hand_marks(automatic, &rules)?;
+        let mut entry = self.take_best_with_hand_marks(marked)?;
         let number = entry.row.attempt;
         entry.row.is_set_by_hand =
             adjustments::sets_mark(self.class, &self.decisions, student, number);
@@ -223,7 +225,7 @@ impl<'a> Scorer<'a> {
     }
 
     /// Returns the numbers, from 1, of the attempts that may count under `choice`.
-    fn candidate_numbers(
+    pub(crate) fn candidate_numbers(
         &self,
         student: &Student,
         choice: Choice,

@@ -2,9 +2,9 @@
 
 use super::questions::{Alternative, Finding};
 use crate::decisions::adjustments;
-use crate::scoring::entry::Scorer;
+use crate::scoring::entry::{Entry, Scorer};
 use crate::uploads::attempts;
-use crate::{Attempt, Author, ClassState, Remark, RemarkKind, Student, Upload};
+use crate::{Attempt, Author, ClassState, CohortError, Remark, RemarkKind, Student, Upload};
 use moulinette_model::adjustment::Choice;
 use moulinette_model::attempts::AttemptRule;
 use moulinette_model::locale::msg;
@@ -76,6 +76,35 @@ pub(super) fn review_choice(
     };
     let text = text.or_else(|| describe_departure(state, student, counted.upload))?;
     Some(Remark::new(RemarkKind::Attempts, text).into())
+}
+
+/// Returns a doubt for each attempt that might be the best if markers saw it too.
+///
+/// # Errors
+///
+/// Fails if the results or the files of an attempt cannot be read.
+pub(super) fn review_rivals(
+    scorer: &Scorer<'_>,
+    entry: &Entry<'_>,
+) -> Result<Vec<Finding>, CohortError> {
+    let mut findings = Vec::new();
+    for number in scorer.list_rivals(entry)? {
+        let text = msg!("remark-unmarked-attempt", number = number.to_string());
+        findings.extend(review_unmarked(scorer, entry, number, text)?);
+    }
+    Ok(findings)
+}
+
+/// Returns the doubt `text`, if hand marks may give attempt `number` more than the mark of `entry`.
+pub(super) fn review_unmarked(
+    scorer: &Scorer<'_>,
+    entry: &Entry<'_>,
+    number: usize,
+    text: Message,
+) -> Result<Option<Finding>, CohortError> {
+    let may_earn_more = scorer.estimate_mark(entry, number)? > entry.row.mark;
+    let alternatives = vec![Alternative::Attempt(number)];
+    Ok(may_earn_more.then(|| Finding::new(RemarkKind::Unread, text, alternatives)))
 }
 
 /// Returns a doubt if one of the `others` attempts has arrived since the instructor has `chosen`.

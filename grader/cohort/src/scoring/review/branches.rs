@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::questions::{Alternative, Finding};
-use super::unread;
+use super::{attempt, unread};
 use crate::decisions::adjustments;
 use crate::scoring::entry::{Entry, Scorer};
 use crate::uploads::found::NAME_SEPARATOR;
@@ -58,6 +58,10 @@ pub(super) fn review(scorer: &Scorer<'_>, entry: &Entry<'_>) -> Result<Vec<Findi
             }
             None => Some(Alternative::UnreadWork),
         };
+        if alternative.is_none() && scorer.has_hand_marks(entry) {
+            let text = msg!("remark-unmarked-branch", branch = branch);
+            findings.extend(attempt::review_unmarked(scorer, entry, number, text)?);
+        }
         if let Some(alternative) = alternative {
             let text = match alternative {
                 Alternative::Attempt(_) => msg!("remark-better-branch", branch = branch),

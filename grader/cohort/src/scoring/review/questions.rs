@@ -202,7 +202,9 @@ fn evaluate(
             Answer { mark, text }
         }
         Alternative::Attempt(number) => {
-            let mark = read_mark(&scorer.mark_given_attempt(row.student, number)?.row);
+            // An automatic part cannot be compared with a whole mark.
+            let other = scorer.mark_given_attempt(row.student, number)?.row;
+            let mark = row.mark.map_or(read_mark(&other), |_| other.mark);
             let number = number.to_string();
             let text = msg!(
                 "remark-answer-attempt",

@@ -111,7 +111,7 @@ impl Selection<'_> {
     }
 
     /// Adds `candidate`, from the branch or tag `name`, to `others`, unless an attempt that is no later
-    /// has the same sources.
+    /// has the same sources and the same written answers.
     fn add_other_work(
         &self,
         name: String,
@@ -121,7 +121,9 @@ impl Selection<'_> {
     ) {
         let days = |it: &Candidate| self.deadline.count_days(it.time);
         let is_as_good = |other: &Candidate| {
-            other.reading.sources == candidate.reading.sources && days(other) <= days(&candidate)
+            let has_same_work = other.reading.sources == candidate.reading.sources
+                && other.reading.exercise_files == candidate.reading.exercise_files;
+            has_same_work && days(other) <= days(&candidate)
         };
         if counting.iter().any(is_as_good) {
             return;

@@ -15,7 +15,8 @@ use moulinette_submission::load::{self, LoadLimits, LoadOutcome, Origin, Submiss
 /// The work that some branches or tags have.
 pub(super) struct Branch {
     names: String,
-    sources: Work,
+    /// The digests of the graded sources, and of all files in the folders of the exercises.
+    digests: (Work, String),
     submission: Submission,
 }
 
@@ -32,7 +33,13 @@ pub(super) fn read(
     checkout: &Submission,
 ) -> io::Result<Vec<Branch>> {
     let ids = Vec::from_iter(exercises.keys().cloned());
-    let own_sources = work::digest_sources(checkout, &ids);
+    let digest = |it: &Submission| {
+        (
+            work::digest_sources(it, &ids),
+            work::digest_exercise_files(it),
+        )
+    };
+    let own_digests = digest(checkout);
 
     let mut all: Vec<Branch> = Vec::new();
     branches::visit_others(upload, &mut |names, folder| {
@@ -41,13 +48,13 @@ pub(super) fn read(
         let mut versions = read.map_err(io::Error::other)?.versions;
         let submission = versions.pop().expect("there is a version").submission;
 
-        let sources = work::digest_sources(&submission, &ids);
-        if let Some(same) = all.iter_mut().find(|branch| branch.sources == sources) {
+        let digests = digest(&submission);
+        if let Some(same) = all.iter_mut().find(|branch| branch.digests == digests) {
             same.names = [same.names.as_str(), &names].join(NAME_SEPARATOR);
-        } else if sources != own_sources && has_work(&submission, exercises) {
+        } else if digests != own_digests && has_work(&submission, exercises) {
             all.push(Branch {
                 names,
-                sources,
+                digests,
                 submission,
             });
         }

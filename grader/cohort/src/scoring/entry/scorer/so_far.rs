@@ -66,7 +66,7 @@ impl Scorer<'_> {
 
     /// Adds to `marks` the maximum of each manual criterion that has no points, unless `card` says
     /// that the criterion's exercise was not handed in.
-    fn fill_in_maxima(&self, mut marks: HandMarks, card: &Scorecard) -> HandMarks {
+    pub(super) fn fill_in_maxima(&self, mut marks: HandMarks, card: &Scorecard) -> HandMarks {
         for criterion in ManualCriterion::list(self.catalog, self.class.state.language) {
             let exercise = card.exercise(&criterion.exercise);
             if exercise.is_none_or(|exercise| exercise.state == State::Missing) {
