@@ -12,7 +12,7 @@ use moulinette_model::advise;
 use moulinette_model::command_line::CommandLine;
 
 /// The options for grading the uploads of a class that may be synced.
-#[derive(Debug, Clone, Copy, Args)]
+#[derive(Debug, Clone, Copy, Default, Args)]
 pub(super) struct GradingArgs {
     /// Number of parallel jobs [default: the number of CPUs]
     #[arg(long, short, value_name = "N", value_parser = value_parser!(u16).range(1..))]

@@ -5,11 +5,11 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use nix::unistd::{Uid, User};
 
-use super::{CliError, Common, Exit, class_folder, output};
-use moulinette_cohort::Class;
-use moulinette_cohort::decisions::marking::{Links, MarkerName};
+use super::{CliError, Common, Exit, class_folder, output, rescore};
+use moulinette_cohort::decisions::marking::{Links, MarkerName, Marking};
+use moulinette_cohort::{Class, Prospect};
 use moulinette_host::{scheduler, signals};
-use moulinette_mark::{Classes, Options, Server};
+use moulinette_mark::{Classes, CommandError, Commands, Options, Request, Server};
 use moulinette_model::advise;
 
 mod links;
@@ -28,13 +28,27 @@ pub(super) struct MarkArgs {
     /// Your name as a marker; each marker needs a different name [default: your login]
     #[arg(long, value_name = "NAME")]
     marker: Option<MarkerName>,
-    /// Never send the students' names to the page; the class remembers this until
+    /// Never send the students' names to the marking page; the class remembers this until
     /// `--hide-names=false`
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true)]
     #[arg(default_missing_value = "true", hide_possible_values = true)]
     hide_names: Option<bool>,
     #[command(flatten)]
     links: LinkArgs,
+}
+
+/// The commands that the pages run, with their global options.
+struct PageCommands(Common);
+
+impl Commands for PageCommands {
+    fn open(&self, dir: &Path) -> Result<Marking, CommandError> {
+        let opened = open(dir, &self.0).map_err(|error| error.message().to_owned())?;
+        Ok(opened.marking)
+    }
+
+    fn rescore(&self, dir: &Path, request: &Request) -> Result<Option<Prospect>, CommandError> {
+        rescore::page::answer(dir, request, &self.0).map_err(|error| error.message().into())
+    }
 }
 
 /// Runs the command `mark`: prints the address of the page for marking a class by hand, and serves
@@ -80,16 +94,12 @@ pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
         hides_names: links.hides_names,
     };
 
-    // The closure reads a class at its first use, and again when another command has changed it.
     let global_options = Common {
         quiet: true,
         ..common.clone()
     };
-    let reopen = move |dir: &Path| match open(dir, &global_options) {
-        Ok(opened) => Ok(opened.marking),
-        Err(error) => Err(error.message().into()),
-    };
-    let classes = Classes::new(&args.dir, single_class, reopen, options)?;
+    let commands = PageCommands(global_options);
+    let classes = Classes::new(&args.dir, single_class, commands, options)?;
     announce(&server, &marker, &links, common)?;
 
     let stop = signals::token();
@@ -98,7 +108,7 @@ pub(super) fn run(args: &MarkArgs, common: &Common) -> Result<Exit, CliError> {
 
     let command = advise!("rescore {}", args.dir.display());
     output::print(&format!(
-        "\nStopped. To bring the marks into the grades, run `{command}`"
+        "\nStopped. `{command}` shows the marks and decisions that are not applied yet."
     ))?;
     Ok(Exit::Done)
 }

@@ -21,11 +21,12 @@ use moulinette_moodle::Address;
 use moulinette_report::sanitize;
 
 mod course_change;
+pub(super) mod page;
 mod returns;
 
 use course_change::CourseChange;
 
-#[derive(Debug, Args)]
+#[derive(Debug, Default, Args)]
 pub(super) struct RescoreArgs {
     /// The class directory that `cohort` or `sync` wrote, or a folder of classes
     dir: PathBuf,
@@ -291,16 +292,23 @@ fn rescore_class(dir: &Path, args: &RescoreArgs, common: &Common) -> Result<Exit
         returns::push(&mut pending, catalog)?;
     }
 
-    // `sync` takes its own lock before that of the class, so the class is unlocked first.
-    let class = pending.into_class();
-    if args.apply
-        && let Some(address) = change.and_then(|change| change.new_address)
-    {
-        moulinette_moodle::write_address(dir, &address)?;
-    }
+    let class = unlock(pending, change)?;
 
     // Fail if the work of any student is left without a mark.
     update::require_graded(ungraded_count, &class)
+}
+
+/// Ends `pending`, and gives a synced class the address that an applied `change` has corrected.
+fn unlock(pending: Update, change: Option<CourseChange>) -> Result<Class, CliError> {
+    let new_address = change.and_then(|change| change.new_address);
+    let new_address = new_address.filter(|_| !pending.is_preview());
+
+    // `sync` takes its own lock before that of the class, so the class is unlocked first.
+    let class = pending.into_class();
+    if let Some(address) = new_address {
+        moulinette_moodle::write_address(&class.dir, &address)?;
+    }
+    Ok(class)
 }
 
 /// Brings the course, the roster and the instructor's files into `pending`, and grades the uploads

@@ -19,7 +19,7 @@ use moulinette_model::advise;
 use moulinette_report::figures::Figures;
 use moulinette_report::{count, escape, sanitize};
 
-#[derive(Debug, Clone, Args)]
+#[derive(Debug, Clone, Default, Args)]
 pub(super) struct UpdateArgs {
     /// Take this student out of the grades; can be repeated
     #[arg(long, value_name = "ID")]

@@ -14,7 +14,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::{ClassState, CohortError, Upload};
-use crate::disk::layout::{ADJUSTMENTS, APPLIED_RUBRICS, HISTORY, MARKS, STATE_FILE};
+use crate::disk::layout::{ADJUSTMENTS, ANSWERS, APPLIED_RUBRICS, HISTORY, MARKS, STATE_FILE};
 use crate::disk::storage::{self, Format, Remedy, StorageError};
 use marker_files::MarkerFiles;
 use moulinette_engine::grade::Grading;
@@ -27,6 +27,7 @@ use moulinette_submission::load::{LoadOutcome, OtherFiles, Submission};
 
 pub(crate) mod acceptance;
 mod applied_course;
+mod chosen_uploads;
 pub(crate) mod collected;
 pub(crate) mod deadline;
 mod derivation;
@@ -47,6 +48,7 @@ mod migration;
 pub(crate) mod passed_over;
 pub(crate) mod renumbering;
 pub(crate) mod rubrics;
+pub(crate) mod saved_answers;
 pub(crate) mod setting_change;
 pub(crate) mod state;
 pub(crate) mod state_diff;
@@ -211,6 +213,10 @@ impl Class {
 
         if MarkerFiles::read(&self.dir)? != self.state.marks_files {
             files.push(format!("{MARKS}/"));
+        }
+
+        if self.dir.join(ANSWERS).exists() {
+            files.push(ANSWERS.to_owned());
         }
         Ok(files)
     }

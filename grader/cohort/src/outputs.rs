@@ -18,6 +18,7 @@ use moulinette_report::figures::Figures;
 pub(crate) mod draft;
 pub(crate) mod grades;
 mod heading;
+pub(crate) mod lookup;
 pub(crate) mod page;
 pub(crate) mod pushed_reports;
 pub(crate) mod spreadsheet;

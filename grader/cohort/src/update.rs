@@ -13,6 +13,7 @@ use std::path::Path;
 
 use super::{Class, ClassState, CohortError, FolderLink, Remark, RemarkKind, Settings, export};
 use crate::class::materials::Materials;
+use crate::class::saved_answers::SavedAnswers;
 use crate::class::setting_change::Change;
 use crate::disk::layout::STATE_FILE;
 use moulinette_model::message::Message;
@@ -25,6 +26,8 @@ mod edits;
 mod error;
 mod finish;
 mod prepare;
+mod proposal;
+mod prospect;
 mod restore;
 mod returns;
 mod rubrics;
@@ -39,6 +42,8 @@ mod verdict_rules;
 pub use answers::RemarkFilter;
 pub use edits::WaitingEdit;
 pub(super) use error::UpdateError;
+pub use proposal::Proposal;
+pub use prospect::Prospect;
 pub use returns::Returns;
 pub use stops::Stop;
 pub use synced::News;
@@ -62,6 +67,12 @@ pub struct Update {
     inherited_state: Option<ClassState>,
     /// The edit that this update leaves out.
     left_out: Option<WaitingEdit>,
+    /// The decisions that a preview has in addition to the saved ones.
+    proposal: Option<Proposal>,
+    /// The text of `adjustments.toml` as this update has read it, without the `proposal`.
+    adjustments_on_disk: String,
+    /// The saved answers that this update has read.
+    answers: SavedAnswers,
     /// Remarks on this update, for the attention list.
     notes: Vec<Remark>,
     /// The settings that have changed since the marks were last recorded.
@@ -98,6 +109,9 @@ impl Update {
             export_review: None,
             inherited_state: None,
             left_out: None,
+            proposal: None,
+            adjustments_on_disk: String::new(),
+            answers: SavedAnswers::default(),
             saved_state: saved,
             restored: None,
             notes: Vec::new(),

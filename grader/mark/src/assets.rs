@@ -20,12 +20,23 @@ const FILES: &[(&str, &str)] = embed![
     "code.css",
     "comments.js",
     "criteria.js",
+    "decide-apply.js",
+    "decide-calls.js",
+    "decide-dialog.js",
+    "decide-questions.js",
+    "decide-students.js",
+    "decide-texts.js",
+    "decide.css",
+    "decide.html",
+    "decide.js",
     "deduction-list.js",
     "deductions.js",
+    "diff.js",
     "dom.js",
     "earlier.js",
     "editor.js",
     "edits.js",
+    "file.js",
     "first-exercise.js",
     "icon.svg",
     "index.html",
@@ -42,6 +53,7 @@ const FILES: &[(&str, &str)] = embed![
     "overview.html",
     "overview.js",
     "page.css",
+    "pages.js",
     "points.js",
     "refresh.js",
     "selection.js",
@@ -59,7 +71,9 @@ const FILES: &[(&str, &str)] = embed![
 static MESSAGES: LazyLock<String> = LazyLock::new(|| {
     let mut by_language = json!({});
     for language in Language::ALL {
-        by_language[language.code()] = json!(locale::list_templates("marking-", language));
+        let mut templates = locale::list_templates("marking-", language);
+        templates.extend(locale::list_templates("decide-", language));
+        by_language[language.code()] = json!(templates);
     }
     format!("export default {by_language};\n")
 });

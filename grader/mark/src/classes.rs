@@ -8,39 +8,40 @@ use std::sync::{Arc, Mutex, PoisonError};
 use hyper::StatusCode;
 use serde_json::{Value, json};
 
+use crate::commands::Commands;
 use crate::http::{Server, describe_failure};
-use crate::marker::Marker;
-use crate::session::{CallError, Open, OpenError, Options, Session};
-use moulinette_cohort::CohortError;
+use crate::marker::{Marker, Role};
+use crate::outputs;
+use crate::session::{CallError, Options, Session};
 use moulinette_cohort::class::folder;
 use moulinette_cohort::decisions::marking::{Links, Marking};
+use moulinette_cohort::{CohortError, term};
 use moulinette_model::locale::{self, Language};
 
 /// The classes that one server offers: a single class, or all classes of a folder.
 pub struct Classes {
     dir: PathBuf,
     options: Options,
-    open: Arc<Open>,
+    commands: Arc<dyn Commands>,
     single: Option<Session>,
     /// The classes of the folder that were opened so far, by directory.
     sessions: Mutex<BTreeMap<PathBuf, Arc<Session>>>,
 }
 
 impl Classes {
-    /// Offers the `single` class in `dir`, or else the classes in that folder. `open` reads the
-    /// class in a directory, at its first use and whenever the class has changed.
+    /// Offers the `single` class in `dir`, or else the classes in that folder.
     pub fn new(
         dir: &Path,
         single: Option<Marking>,
-        open: impl Fn(&Path) -> Result<Marking, OpenError> + Send + Sync + 'static,
+        commands: impl Commands + 'static,
         options: Options,
     ) -> Result<Self, CohortError> {
-        let open: Arc<Open> = Arc::new(open);
-        let single = single.map(|it| Session::new(it, Arc::clone(&open), options.clone()));
+        let commands: Arc<dyn Commands> = Arc::new(commands);
+        let single = single.map(|it| Session::new(it, Arc::clone(&commands), options.clone()));
         Ok(Self {
             dir: fs_err::canonicalize(dir)?,
             options,
-            open,
+            commands,
             single: single.transpose()?,
             sessions: Mutex::default(),
         })
@@ -74,6 +75,9 @@ impl Classes {
     }
 
     fn answer(&self, sender: &Marker, key: Option<&str>, body: &[u8]) -> Result<Value, CallError> {
+        if let Ok(outputs::Call::File { path }) = serde_json::from_slice(body) {
+            return outputs::read(&self.dir, &path, sender);
+        }
         if let Some(session) = &self.single {
             return session.answer(sender, body);
         }
@@ -110,6 +114,8 @@ impl Classes {
         json!({
             "title": folder::name_of(&self.dir),
             "marker": sender.name,
+            "role": sender.role,
+            "has_gradebook": sender.role == Role::Instructor && term::is_term(&self.dir),
             "language": locale::current().code(),
             "classes": rows,
         })
@@ -126,8 +132,8 @@ impl Classes {
         options.hides_names |= Links::read(dir)?.hides_names;
 
         // Opening may be slow, so the other classes are not locked meanwhile.
-        let marking = (self.open)(dir).map_err(CallError::Reopening)?;
-        let session = Arc::new(Session::new(marking, Arc::clone(&self.open), options)?);
+        let marking = self.commands.open(dir).map_err(CallError::Reopening)?;
+        let session = Arc::new(Session::new(marking, Arc::clone(&self.commands), options)?);
         Ok(Arc::clone(
             sessions().entry(dir.to_owned()).or_insert(session),
         ))
@@ -135,7 +141,7 @@ impl Classes {
 }
 
 /// Returns the name of the class in addresses, which no browser or proxy will encode.
-fn key_of(dir: &Path) -> String {
+pub(crate) fn key_of(dir: &Path) -> String {
     let name = folder::name_of(dir);
     if name
         .chars()

@@ -1,7 +1,7 @@
 //! The HTTP server. It checks each request, serves the files of the page, and passes the page's
 //! calls to a handler.
 //!
-//! No part of a request ever becomes a path on disk. The page's files are compiled in, and everything
+//! A request can name no file on disk but a listed output. The page's files are compiled in, and all
 //! about the class is a call: `POST /api` with a JSON body. In a folder of classes, the page and the
 //! calls of each class are below `/-/KEY/`.
 
@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
 use hyper::body::{Bytes, Incoming};
-use hyper::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, HeaderValue};
+use hyper::header::{ACCEPT_LANGUAGE, CONTENT_SECURITY_POLICY, CONTENT_TYPE, HeaderValue};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper::{Method, Request, Response, StatusCode};
@@ -27,7 +27,7 @@ use crate::links::LinksFile;
 use crate::marker::Marker;
 use crate::rate_limit::{OpenCall, RateLimiter};
 use crate::token::Token;
-use crate::{assets, links};
+use crate::{assets, links, outputs};
 use moulinette_cohort::decisions::marking::{Links, MarkerName};
 use moulinette_model::locale::{self, Language};
 
@@ -45,7 +45,7 @@ const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; \
     connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-/// The headers of every response.
+/// The headers of every response that does not set them itself.
 const HEADERS: [(&str, &str); 6] = [
     ("content-security-policy", POLICY),
     ("cache-control", "no-store"),
@@ -183,7 +183,7 @@ async fn respond(
 
     for (name, value) in HEADERS {
         let value = HeaderValue::from_static(value);
-        response.headers_mut().insert(name, value);
+        response.headers_mut().entry(name).or_insert(value);
     }
     Ok(response)
 }
@@ -263,7 +263,20 @@ fn find_path<'a>(request: &'a Request<Incoming>, links: &Links) -> Result<&'a st
 /// Returns the response to a request for one of the page's files. These files are the same for
 /// every class, so they need no token.
 fn find_asset(method: &Method, path: &str) -> Option<Reply> {
-    let (media_type, text) = assets::find(path).filter(|_| method == Method::GET)?;
+    if method != Method::GET {
+        return None;
+    }
+
+    if let Some(page) = outputs::find_viewer(path) {
+        let mut response = reply(StatusCode::OK, "text/html; charset=utf-8", page);
+        let policy = HeaderValue::from_static(&outputs::POLICY);
+        response
+            .headers_mut()
+            .insert(CONTENT_SECURITY_POLICY, policy);
+        return Some(response);
+    }
+
+    let (media_type, text) = assets::find(path)?;
     Some(reply(StatusCode::OK, media_type, text))
 }
 

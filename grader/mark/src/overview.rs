@@ -31,6 +31,9 @@ pub(crate) fn summarize(marking: &Marking, hides_names: bool) -> Result<Value, C
                 reasons.insert(reason);
             }
         }
+        if marking.lacks_zero(progress.student.as_str()) {
+            reasons.insert("marking-decision-absent");
+        }
         if lms_conflicts.contains(&progress.student) {
             reasons.insert("marking-decision-lms");
         }
@@ -63,6 +66,7 @@ pub(crate) fn summarize(marking: &Marking, hides_names: bool) -> Result<Value, C
         "uploads": uploaders.len(),
         "unmarked": unmarked,
         "decisions": decisions,
+        "is_pending": !marking.has_applied_files()?,
     }))
 }
 

@@ -69,6 +69,11 @@ impl Keys {
         members.ok_or(RequestError::UnknownStudentKey.into())
     }
 
+    /// Returns the key of each student, by ID.
+    pub(crate) fn by_id(&self) -> &HashMap<String, String> {
+        &self.keys_by_id
+    }
+
     /// Returns all keys in ascending order.
     pub(crate) fn sorted(&self) -> Vec<&str> {
         let mut keys = Vec::from_iter(self.members_by_key.keys().map(String::as_str));

@@ -1,6 +1,6 @@
 //! Answers the calls of the page, for all markers of one class.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -8,13 +8,15 @@ use hyper::StatusCode;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use crate::commands::{CommandError, Commands, Request};
 use crate::marker::{Marker, Role};
 use crate::next::{Choice, Search};
 use crate::roster::{self, Keys};
 use crate::{overview, summary, views};
+use moulinette_cohort::class::folder;
 use moulinette_cohort::decisions::marking::{DeductionEdit, Edit, MarkerName, Marking};
 use moulinette_cohort::decisions::marking::{MarkersByStudent, Presence, RequestNumber};
-use moulinette_cohort::{AdjustmentEdit, CohortError};
+use moulinette_cohort::{AdjustmentEdit, CohortError, term};
 use moulinette_model::locale::{self, Language, tr};
 
 /// The settings of the server.
@@ -24,19 +26,13 @@ pub struct Options {
     pub hides_names: bool,
 }
 
-/// Reads the class in a directory.
-pub(crate) type Open = dyn Fn(&Path) -> Result<Marking, OpenError> + Send + Sync;
-
-/// The reason why the class or its course cannot be read again.
-pub(crate) type OpenError = Box<dyn std::error::Error + Send + Sync>;
-
 /// A class that is being marked. The session reads the class again whenever it has been graded or
 /// scored again.
 pub(crate) struct Session {
     options: Options,
     /// The canonical path of the class directory.
     dir: PathBuf,
-    open: Arc<Open>,
+    commands: Arc<dyn Commands>,
     current: Mutex<Arc<OpenClass>>,
 }
 
@@ -107,6 +103,15 @@ enum Call {
         student: String,
         edit: AdjustmentEdit,
     },
+    Decide {
+        owner: String,
+        request: Request,
+    },
+    /// The differences between two versions of some work.
+    Compare {
+        old: String,
+        new: String,
+    },
 }
 
 /// The reason why a call failed. The page drops an edit only if the edit is invalid, and otherwise
@@ -115,6 +120,8 @@ enum Call {
 pub(crate) enum CallError {
     #[error("{}", tr!("marking-error-no-class"))]
     UnknownClass,
+    #[error("{}", tr!("deciding-no-file"))]
+    UnknownFile,
     #[error("{}", tr!("marking-error-malformed", reason = .0))]
     Malformed(#[from] serde_json::Error),
     #[error("{}", tr!("marking-error-other-owner"))]
@@ -124,7 +131,9 @@ pub(crate) enum CallError {
     #[error("{}", tr!("marking-error-out-of-order"))]
     OutOfOrder,
     #[error("{0}")]
-    Reopening(OpenError),
+    Reopening(CommandError),
+    #[error("{0}")]
+    Rescoring(CommandError),
     #[error("{0}")]
     Class(#[from] CohortError),
 }
@@ -145,10 +154,10 @@ impl CallError {
 
     pub(crate) fn status(&self) -> StatusCode {
         match self {
-            Self::Malformed(_) => StatusCode::BAD_REQUEST,
+            Self::Malformed(_) | Self::Rescoring(_) => StatusCode::BAD_REQUEST,
             Self::Class(error) if error.is_invalid_input() => StatusCode::BAD_REQUEST,
             Self::OtherOwner | Self::OutOfOrder => StatusCode::CONFLICT,
-            Self::UnknownClass => StatusCode::NOT_FOUND,
+            Self::UnknownClass | Self::UnknownFile => StatusCode::NOT_FOUND,
             Self::NotInstructor => StatusCode::FORBIDDEN,
             Self::Reopening(_) | Self::Class(_) => StatusCode::INTERNAL_SERVER_ERROR,
         }
@@ -156,16 +165,16 @@ impl CallError {
 }
 
 impl Session {
-    /// Creates a session for the class that `marking` has opened. The session calls `open` to read
-    /// the class again whenever the class has changed.
+    /// Creates a session for the class that `marking` has opened. The session uses `commands` to
+    /// read the class again whenever the class has changed.
     pub(crate) fn new(
         marking: Marking,
-        open: Arc<Open>,
+        commands: Arc<dyn Commands>,
         options: Options,
     ) -> Result<Self, CohortError> {
         Ok(Self {
             dir: fs_err::canonicalize(&marking.class().dir)?,
-            open,
+            commands,
             current: Mutex::new(Arc::new(OpenClass::new(marking)?)),
             options,
         })
@@ -193,18 +202,22 @@ impl Session {
     pub(crate) fn answer(&self, sender: &Marker, body: &[u8]) -> Result<Value, CallError> {
         let Body { number, call } = serde_json::from_slice(body)?;
 
-        let is_adjustment = matches!(
+        let is_for_instructor = matches!(
             call,
-            Call::PreviewAdjustment { .. } | Call::SaveAdjustment { .. }
+            Call::PreviewAdjustment { .. }
+                | Call::SaveAdjustment { .. }
+                | Call::Decide { .. }
+                | Call::Compare { .. }
         );
-        if is_adjustment && sender.role != Role::Instructor {
+        if is_for_instructor && sender.role != Role::Instructor {
             return Err(CallError::NotInstructor);
         }
 
         // Refuse an edit from a browser tab that was opened for another class or marker.
         if let Call::Save { owner, .. }
         | Call::SaveDeduction { owner, .. }
-        | Call::SaveAdjustment { owner, .. } = &call
+        | Call::SaveAdjustment { owner, .. }
+        | Call::Decide { owner, .. } = &call
             && *owner != self.class_and_marker_digest(sender)
         {
             return Err(CallError::OtherOwner);
@@ -263,6 +276,17 @@ impl Session {
                 marking.save_adjustment(keys.id(&student)?, &edit)?;
                 class.review(&student, None)?
             }
+            Call::Decide { request, .. } => {
+                let prospect = self.commands.rescore(&self.dir, &request);
+                // Hidden names stay hidden only if no ID is tied to its key.
+                let keys = (!self.options.hides_names).then(|| keys.by_id());
+                json!({ "prospect": prospect.map_err(CallError::Rescoring)?, "keys": keys })
+            }
+            Call::Compare { old, new } => {
+                let mut changes = marking.compare(&old, &new)?;
+                changes.iter_mut().for_each(views::escape_change);
+                json!({ "changes": changes })
+            }
         };
 
         if number.is_some() {
@@ -279,10 +303,10 @@ impl Session {
     }
 
     /// Returns the class, after reading it again if it has changed.
-    fn refresh(&self) -> Result<Arc<OpenClass>, OpenError> {
+    fn refresh(&self) -> Result<Arc<OpenClass>, CommandError> {
         let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         if current.marking.is_outdated() {
-            let class = OpenClass::new((self.open)(&self.dir)?)?;
+            let class = OpenClass::new(self.commands.open(&self.dir)?)?;
             *current = Arc::new(class);
         }
         Ok(Arc::clone(&current))
@@ -303,6 +327,9 @@ impl Session {
             "marker": marker.name,
             "role": marker.role,
             "hides_names": hides_names,
+            "folder": folder::name_of(&self.dir),
+            "has_gradebook": term::find_around(&self.dir).is_some(),
+            "has_questions": marking.has_questions(),
             "exercises": exercises,
             "criteria": marking.criteria(),
             "students": roster::list(marking.overview()?, hides_names),

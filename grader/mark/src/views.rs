@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use moulinette_cohort::decisions::marking::{
-    CriterionMarks, Deduction, ExerciseFiles, File, LeftOut, Marking, Marks, Work,
+    CriterionMarks, Deduction, ExerciseFiles, File, FileChange, LeftOut, Marking, Marks, Work,
 };
 use moulinette_model::locale::translate_phrase;
 use moulinette_report::{escape, markup, results};
@@ -32,6 +32,7 @@ pub(crate) fn work(key: &str, work: &Work) -> Value {
         "student": key,
         "upload": work.upload,
         "attempt": work.attempt,
+        "is_unreadable": work.is_unreadable,
         "exercises": Vec::from_iter(exercises),
         "outside": outside,
     })
@@ -109,12 +110,8 @@ pub(crate) fn review(
 ) -> Value {
     let mut marks = combine(members);
 
-    // Make invisible characters in the paths and diffs visible.
     for earlier in &mut marks.earlier {
-        for change in &mut earlier.changes {
-            change.path = label(&change.path);
-            change.diff = escape_lines(&change.diff);
-        }
+        earlier.changes.iter_mut().for_each(escape_change);
     }
 
     let earlier_comments = marks.earlier.iter().flat_map(|earlier| &earlier.comments);
@@ -182,7 +179,8 @@ fn add_member(shown: &mut CriterionMarks, own: &CriterionMarks) {
     }
 }
 
-/// Makes invisible and bidirectional characters visible.
-fn escape_lines(text: &str) -> String {
-    Vec::from_iter(escape::lines(text)).join("\n")
+/// Makes the invisible and bidirectional characters in the path and the diff of `change` visible.
+pub(crate) fn escape_change(change: &mut FileChange) {
+    change.path = label(&change.path);
+    change.diff = Vec::from_iter(escape::lines(&change.diff)).join("\n");
 }

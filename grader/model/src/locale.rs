@@ -158,12 +158,14 @@ fn source(language: Language) -> &'static str {
             include_str!("locale/en.ftl"),
             include_str!("locale/class.en.ftl"),
             include_str!("locale/cli.en.ftl"),
+            include_str!("locale/decide.en.ftl"),
             include_str!("locale/mark.en.ftl")
         ),
         Language::French => concat!(
             include_str!("locale/fr.ftl"),
             include_str!("locale/class.fr.ftl"),
             include_str!("locale/cli.fr.ftl"),
+            include_str!("locale/decide.fr.ftl"),
             include_str!("locale/mark.fr.ftl")
         ),
     }

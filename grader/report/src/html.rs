@@ -1,8 +1,6 @@
 //! A self-contained HTML page: a summary, then the failures in the order in which to fix them.
 
-use base64::prelude::{BASE64_STANDARD, Engine};
 use maud::{DOCTYPE, Markup, PreEscaped, html};
-use sha2::{Digest, Sha256};
 
 use moulinette_model::diagram::Diagram;
 use moulinette_model::gate::GateOutcome;
@@ -56,9 +54,8 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
     notices.retain(|notice| !footnotes.contains(notice));
 
     // Browsers run no script but ours, even if some text were not escaped.
-    let hash = BASE64_STANDARD.encode(Sha256::digest(SCRIPT));
-    let policy =
-        format!("default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-{hash}'");
+    let hash = crate::scripts::hash(SCRIPT);
+    let policy = format!("default-src 'none'; style-src 'unsafe-inline'; script-src {hash}");
 
     let page = html! {
         (DOCTYPE)

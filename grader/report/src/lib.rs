@@ -54,6 +54,7 @@ mod reason;
 pub mod replay;
 mod replay_advice;
 pub mod results;
+pub mod scripts;
 mod stages;
 pub mod term;
 mod terminal;

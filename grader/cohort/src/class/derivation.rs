@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 
 use super::facts::{Basis, DownloadFact, StatedTime};
-use crate::uploads::{attempts, matching};
+use crate::uploads::attempts;
 use crate::{Attempt, ClassState, Remark, RemarkKind, Student, Upload};
 use moulinette_model::locale::msg;
 
@@ -89,11 +89,11 @@ impl ClassState {
 
         let live = Vec::from_iter((0..self.uploads.len()).filter(|&index| !is_replaced(index)));
         if live.len() == self.uploads.len() {
-            return matching::students(&self.uploads, self.roster.as_ref());
+            return self.match_with_choices(&self.uploads);
         }
 
         let uploads = Vec::from_iter(live.iter().map(|&index| self.uploads[index].clone()));
-        let mut students = matching::students(&uploads, self.roster.as_ref());
+        let mut students = self.match_with_choices(&uploads);
         for attempt in students.iter_mut().flat_map(|it| &mut it.attempts) {
             attempt.upload = live[attempt.upload];
         }

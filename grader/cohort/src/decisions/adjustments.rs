@@ -19,13 +19,14 @@ use crate::{Class, ClassState, CohortError, Remark, RemarkKind, Student};
 use moulinette_course::catalog::Invalid;
 use moulinette_course::config::{self, Member};
 use moulinette_model::adjustment::{Adjustment, Change, Decisions};
-use moulinette_model::locale::msg;
+use moulinette_model::locale::{msg, tr};
 use moulinette_model::message::Message;
 use moulinette_model::scale::Scale;
 
 mod conversion;
 mod extensions;
 mod near_misses;
+pub(crate) mod tables;
 mod teachers_grade;
 mod times;
 mod waiting;
@@ -49,6 +50,8 @@ pub enum AdjustmentsError {
          from {ADJUSTMENTS}"
     )]
     SyncedExtension,
+    #[error("{}", tr!("marking-outdated-decision"))]
+    Changed,
     #[error(transparent)]
     Invalid(Invalid),
 }
@@ -274,6 +277,15 @@ pub(crate) fn sort_out(
             continue;
         }
 
+        // The instructor may have repeated the adjustment for this attempt.
+        let has_successor = adjustments_of(student, decisions).iter().any(|other| {
+            let is_for_attempt = number.is_some() && other.attempt == number;
+            is_for_attempt && other != adjustment && describe(other) == describe(adjustment)
+        });
+        if has_successor {
+            continue;
+        }
+
         // The adjustment does not apply. A number that it names may now stand for another upload.
         let description = msg!("remark-adjustment", change = describe(adjustment));
         let remark = if adjustment.attempt.is_none() {
@@ -287,10 +299,7 @@ pub(crate) fn sort_out(
             let is_chosen = valid_choice(state, decisions, student) == Some(counted);
             let would_end = named < counted || (is_penalty && !is_chosen);
 
-            let has_successor = adjustments_of(student, decisions)
-                .iter()
-                .any(|other| other.attempt == number && describe(other) == describe(adjustment));
-            if !would_end || has_successor {
+            if !would_end {
                 continue;
             }
             report_other_attempt(description, named, counted)

@@ -21,17 +21,21 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use jiff::Timestamp;
+
 use super::adjustments;
 use crate::class::marker_files::MarkerFiles;
 use crate::class::materials::Materials;
+use crate::class::saved_answers::SavedAnswers;
 use crate::disk::layout::ADJUSTMENTS;
 use crate::disk::storage;
 use crate::uploads::matching::spellings::is_placeholder;
-use crate::{Class, CohortError, Status, Student};
+use crate::{Class, CohortError, Status, Student, class};
 use moulinette_course::catalog::Catalog;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::translate_stored;
 use moulinette_model::rules::CourseRules;
+use moulinette_score::late;
 
 mod changes;
 mod deduction_edit;
@@ -93,7 +97,7 @@ impl Marking {
     ///
     /// # Errors
     ///
-    /// Fails if `adjustments.toml` cannot be read.
+    /// Fails if `adjustments.toml` or the saved answers cannot be read.
     pub fn open(
         mut class: Class,
         catalog: Catalog,
@@ -109,6 +113,7 @@ impl Marking {
         if let Ok(judgements) = adjustments::import(&class, &saved, catalog.rules.scale) {
             class.state.judgements = judgements;
         }
+        class.state.accepted = SavedAnswers::read(&class.dir)?.apply_to(&saved.accepted);
 
         Ok(Self {
             criteria: ManualCriterion::list(&catalog, class.state.language),
@@ -148,6 +153,40 @@ impl Marking {
     /// Returns whether the student with this ID is excused, and so needs no marks.
     pub fn is_excused(&self, student: &str) -> bool {
         self.excused.contains(student)
+    }
+
+    /// Returns whether the recorded marks include all hand marks and decisions, and no edit waits.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the class cannot be read again.
+    pub fn has_applied_files(&self) -> Result<bool, CohortError> {
+        let dir = &self.class.dir;
+        Ok(Class::open(dir)?.unapplied_edits()?.is_empty() && class::waiting::read(dir).is_none())
+    }
+
+    /// Returns whether the recorded marks wait for an answer of the instructor.
+    pub fn has_questions(&self) -> bool {
+        let mut students = self.class.state.students.iter();
+        students.any(|student| {
+            let outcome = self.class.state.marks.get(&student.id);
+            let is_held =
+                outcome.is_some_and(|it| matches!(it.status, Status::Held | Status::Conflict));
+            is_held || self.lacks_zero(student.id.as_str())
+        })
+    }
+
+    /// Returns whether the student with this ID is absent after the late period, and has no 0 yet.
+    pub fn lacks_zero(&self, student: &str) -> bool {
+        let Ok(student) = self.student(student) else {
+            return false;
+        };
+        let outcome = self.class.state.marks.get(&student.id);
+        let is_absent = outcome.is_some_and(|it| it.status == Status::Absent && !it.counts_as_zero);
+
+        let due = student.last_due_date(&self.catalog).filter(|_| is_absent);
+        let end = due.map(|due| late::find_end_of_period(self.rules(), due).unwrap_or(due));
+        end.is_some_and(|end| end < Timestamp::now())
     }
 
     /// Reads the deductions. Those of the rubrics come first, and the others follow in the order of

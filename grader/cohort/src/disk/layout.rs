@@ -9,6 +9,8 @@ pub(crate) const STATE_FILE: &str = "class.json";
 pub(crate) const HISTORY: &str = "history";
 /// The instructor's adjustments, choices of attempts and excuses.
 pub(crate) const ADJUSTMENTS: &str = "adjustments.toml";
+/// The answers from the page that no update has recorded yet.
+pub(crate) const ANSWERS: &str = "answers.json";
 /// The folder in which each marker has a folder of points and comments.
 pub(crate) const MARKS: &str = "marks";
 /// The list of the outputs that moulinette wrote.

@@ -67,6 +67,11 @@ impl Ledger {
         ledger
     }
 
+    /// Returns whether moulinette has written `file`.
+    pub(crate) fn has(&self, file: &str) -> bool {
+        self.files.contains_key(file)
+    }
+
     /// Returns whether `file`, whose contents now have this `digest`, is as moulinette wrote it.
     pub(crate) fn is_unedited(&self, file: &str, digest: &str) -> bool {
         let recorded = self.files.get(file).and_then(Option::as_deref);

@@ -9,6 +9,7 @@ use std::sync::LazyLock;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
+use super::question::Question;
 use crate::grading::extra_crates::ask_about_crates;
 use crate::remark::{Separator, join};
 use crate::{Class, Outcome, Remark, RemarkKind, Status, Student};
@@ -83,7 +84,7 @@ pub struct Row<'a> {
     /// The things about this student that need attention, most urgent first.
     pub attention: Vec<Remark>,
     /// For each kind of remark that is an open question, the answers with their marks.
-    pub(crate) answers: BTreeMap<RemarkKind, Message>,
+    pub(crate) answers: BTreeMap<RemarkKind, Question>,
     /// The kinds of the remarks on this student that the instructor has accepted.
     pub(crate) accepted: BTreeSet<RemarkKind>,
 }

@@ -30,7 +30,7 @@ pub(crate) use classmates::{Classmates, digest_influence};
 pub(crate) use listing::list;
 pub use listing::{Listing, RemarkList};
 use questions::Alternative;
-pub(crate) use questions::Finding;
+pub(crate) use questions::{Finding, list_for_conflict, pin_attempt};
 pub(crate) use time::{costs_points, find_release};
 pub(crate) use unread::{list_dropped_work, list_own_exercises};
 

@@ -7,6 +7,7 @@ use clap::ValueEnum;
 
 use super::Update;
 use crate::class::acceptance::Acceptance;
+use crate::class::saved_answers::SavedAnswers;
 use crate::class::setting_change::{Change, REMARKS};
 use crate::disk::layout::ADJUSTMENTS;
 use crate::outputs::summary::Summaries;
@@ -200,6 +201,27 @@ impl Update {
         let withdrawn = state.accepted.extract_if(.., |it| remarks.includes(it));
         let changes = describe(&withdrawn.collect(), ACCEPTED, LISTED);
         self.changes.extend(changes);
+        Ok(())
+    }
+
+    /// Takes over the answers that were saved on the page, and those of the proposal.
+    pub(super) fn read_saved_answers(&mut self) -> Result<(), CohortError> {
+        if self.is_restoring() {
+            return Ok(());
+        }
+
+        self.answers = SavedAnswers::read(&self.class.dir)?;
+        if let Some(proposal) = &self.proposal {
+            self.answers.extend(&proposal.answers);
+        }
+
+        let accepted = &mut self.class.state.accepted;
+        let new = self.answers.apply_to(accepted);
+        self.changes
+            .extend(describe(&(&new - accepted), LISTED, ACCEPTED));
+        self.changes
+            .extend(describe(&(&*accepted - &new), ACCEPTED, LISTED));
+        *accepted = new;
         Ok(())
     }
 

@@ -17,12 +17,16 @@ impl Update {
     /// that is being restored keeps its own copy.
     pub(super) fn read_adjustments(&mut self, rules: &CourseRules) -> Result<(), CohortError> {
         if !self.is_restoring() {
-            let mut text = adjustments::read_file(&self.class.dir)?;
+            self.adjustments_on_disk = adjustments::read_file(&self.class.dir)?;
+            let mut text = self.adjustments_on_disk.clone();
+            if let Some(proposal) = &self.proposal {
+                text = proposal.edit(text, &rules.time_zone)?;
+            }
             if let (Some(edit), Some(saved)) = (&self.left_out, &self.saved_state) {
                 let students = edit.list_students(saved);
                 text = adjustments::without_edits_for(&students, &saved.adjustments, &text);
             }
-            self.class.state.adjustments = text;
+            self.class.state.set_adjustments(text);
         }
         adjustments::grant_extensions(&mut self.class, rules)
     }

@@ -247,7 +247,11 @@ impl Update {
     }
 
     /// Returns the checks that reports would show with `catalog`, and do not show in the `saved` state.
-    fn list_revealed_checks(&self, saved: &ClassState, catalog: &Catalog) -> Vec<String> {
+    pub(super) fn list_revealed_checks(
+        &self,
+        saved: &ClassState,
+        catalog: &Catalog,
+    ) -> Vec<String> {
         if self.changes.is_empty() {
             return Vec::new();
         }

@@ -104,6 +104,7 @@ impl Update {
         let (scores, draft) = Draft::prepare(&scorer)?;
         self.refuse_withdrawals(&scorer, &scores)?;
         self.record_marks(scores.marks, &draft.current, command, announce)?;
+        mem::take(&mut self.answers).forget(&self.class.dir)?;
 
         let export = self.export_review.as_ref();
         let rows = scores.rows;

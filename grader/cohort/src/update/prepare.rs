@@ -45,7 +45,7 @@ impl Update {
         version::CURRENT.clone_into(&mut self.class.state.scored_by);
 
         self.find_changes();
-        Ok(())
+        self.read_saved_answers()
     }
 
     /// Fails if `catalog` has an exercise that the class has not graded, or has graded with other

@@ -85,7 +85,8 @@ struct AdjustmentTable {
     reason: String,
 }
 
-/// The attempt that counts for a `student` or a `team`, or the true time of an attempt.
+/// The attempt that counts for a `student` or a `team`, the true time of an attempt, or the author of
+/// an upload.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[schemars(deny_unknown_fields)]
 struct ChoiceTable {
@@ -99,6 +100,9 @@ struct ChoiceTable {
     /// The true submission time of `attempt`, or else of the attempt that counts now. The course's
     /// rule then selects the attempt that counts.
     submitted_at: Option<DateValue>,
+    /// In place of `attempt` and `submitted_at`: the name of an upload that is the work of `student`,
+    /// although it does not match them.
+    upload: Option<String>,
 }
 
 impl ChoiceTable {
@@ -106,7 +110,7 @@ impl ChoiceTable {
     /// each attempt.
     fn subject(&self) -> impl PartialEq {
         let timed_attempt = self.submitted_at.as_ref().map(|_| self.attempt);
-        (&self.student, &self.team, timed_attempt)
+        (&self.student, &self.team, timed_attempt, &self.upload)
     }
 }
 
@@ -212,6 +216,7 @@ impl<'a> Reader<'a, '_> {
             }
 
             match (table.attempt, &table.submitted_at) {
+                _ if table.upload.is_some() => self.validate_upload(table, &path),
                 (_, Some(date)) => self.add_time(table, date, &path, zone),
                 (Some(attempt), None) => self.add_choice(table, attempt as usize, &path),
                 (None, None) => {
@@ -241,6 +246,17 @@ impl<'a> Reader<'a, '_> {
             if is_personal || !self.decisions.choices.contains_key(id) {
                 self.decisions.choices.insert(id.to_owned(), attempt);
             }
+        }
+    }
+
+    /// Validates the `[[choice]]` at `path`, which gives an upload to a student. The class reads such a
+    /// choice itself, before the student has the attempt.
+    fn validate_upload(&mut self, table: &ChoiceTable, path: &str) {
+        self.find_students(table.student.as_deref(), None, None, path);
+        if table.team.is_some() || table.attempt.is_some() || table.submitted_at.is_some() {
+            let message = "a choice with `upload` has no other key than `student`";
+            self.source
+                .report(path, message, "write a second `[[choice]]`");
         }
     }
 

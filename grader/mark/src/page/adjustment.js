@@ -83,7 +83,8 @@ async function preview(request) {
   const row = (label, old, changed) => h("p", {}, tr("marking-labelled", { label, text: old }), " → ", h("strong", {}, `${changed}`));
   showEffect(
     exercise && before.exercises.length > 1 ? row(exercise, markOf(before), markOf(after)) : "",
-    row(tr("marking-mark"), formatMark(before), formatMark(after)),
+    row(tr("marking-mark"), formatMark(before), after.is_held ? tr("decide-status-held") : formatMark(after)),
+    after.is_held ? h("p.warning", {}, tr("marking-held")) : "",
     h("p.faint", {}, tr("marking-adjustment-file")));
 
   isPreviewed = true;

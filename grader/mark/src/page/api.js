@@ -2,7 +2,7 @@
 
 import { language, tr } from "./locale.js";
 import { setOthers } from "./state.js";
-import { load } from "./storage.js";
+import { HOME, load } from "./storage.js";
 
 /** The time after which a request counts as lost. The time doubles while requests run out of it. */
 const MIN_TIMEOUT_MS = 10_000;
@@ -25,7 +25,7 @@ export class CallError extends Error {
 }
 
 function post(request, token, options) {
-  return fetch("api", {
+  return fetch(`${HOME}api`, {
     method: "POST",
     headers: { "Authorization": `Bearer ${token}`, "Content-Type": "application/json", "Accept-Language": language },
     body: JSON.stringify(request),
@@ -33,12 +33,12 @@ function post(request, token, options) {
   });
 }
 
-/** Makes a call at once, and returns its reply. The call must only read. */
-export async function callNow(request, token = load("token")) {
+/** Makes a call at once, and returns its reply. The call must only read, or be safe to repeat. */
+export async function callNow(request, token = load("token"), limitMs = timeoutMs) {
   let response;
   let reply;
   try {
-    response = await post(request, token, { signal: AbortSignal.timeout(timeoutMs) });
+    response = await post(request, token, { signal: AbortSignal.timeout(limitMs) });
     reply = await response.json();
   } catch (error) {
     if (error.name === "TimeoutError") timeoutMs = Math.min(2 * timeoutMs, MAX_TIMEOUT_MS);

@@ -1,6 +1,7 @@
 // Shows what a resubmission changed, and offers to carry the earlier marks over.
 
 import { renderCard } from "./comments.js";
+import { renderChange } from "./diff.js";
 import { h, kbd, keepingFocus } from "./dom.js";
 import { pendingEdits } from "./edits.js";
 import { summaryOf } from "./listing.js";
@@ -9,8 +10,6 @@ import { awaitMarks } from "./navigation.js";
 import { save } from "./outbox.js";
 import { findCriterion, on, state } from "./state.js";
 import { offerUndo } from "./undo.js";
-
-const DIFF_CLASSES = { "+": "div.added", "-": "div.removed", "@": "div.hunk" };
 
 let notices = [];
 let shown = "";
@@ -36,11 +35,6 @@ function carryExerciseOver(exercise) {
 function dismiss(exercise) {
   const dismissal = save({ kind: "dismiss", exercise });
   offerUndo(tr("marking-set-aside"), [{ kind: "reopen", dismissal }]);
-}
-
-function renderChange({ path, diff }) {
-  const rows = diff.split("\n").map((text) => h(DIFF_CLASSES[text[0]] ?? "div", {}, text));
-  return h("details.diff", { open: true }, h("summary", {}, h("code", {}, path)), h("pre", {}, rows));
 }
 
 function renderNotice({ exercise, points, comments, changes }, at) {

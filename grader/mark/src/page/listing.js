@@ -72,7 +72,7 @@ function renderExercise(exercise) {
   summaries.set(exercise.id, summary);
 
   const sections = renderContents(exercise.id, exercise.contents, isAlone ? "" : `${exercise.id}/`);
-  const nothing = exercise.contents.files.length === 0 && h("p.empty", {}, tr("marking-no-files"));
+  const nothing = exercise.contents.files.length === 0 && h("p.empty", {}, tr(state.work.is_unreadable ? "marking-unreadable-upload" : "marking-no-files"));
   return h("section.exercise", {}, !isAlone && h("h2", {}, exercise.title), summary, nothing, sections);
 }
 

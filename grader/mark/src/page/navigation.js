@@ -8,7 +8,8 @@ import { showReadError } from "./alerts.js";
 import { call, pauseBeforeRetry } from "./api.js";
 import { byId, clearToast } from "./dom.js";
 import { tr } from "./locale.js";
-import { whenSaved } from "./outbox.js";
+import { hasUnsavedWork, whenSaved } from "./outbox.js";
+import { opensOnDecisions } from "./pages.js";
 import { emit, findCriterion, on, state } from "./state.js";
 import { load, store } from "./storage.js";
 import { findStudent, following, listedStudents, loadClass } from "./students.js";
@@ -170,6 +171,14 @@ function storePlace() {
 /** Loads the class, and continues where the tab was before a reload. */
 export async function start() {
   await keepTrying([], loadClass);
+  if (opensOnDecisions(state.class) && !hasUnsavedWork()) return location.replace("decide.html");
+
+  // The page of decisions links to single students. A reload must not return to that student.
+  const key = new URLSearchParams(location.search).get("student");
+  if (key) {
+    history.replaceState(null, "", "?marking");
+    return run({ to: "student", key }, tr("marking-stop-other-page"));
+  }
 
   const place = load("place");
   if (place?.owner !== state.class.owner) {

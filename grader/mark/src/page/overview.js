@@ -3,6 +3,7 @@
 import { callNow } from "./api.js";
 import { byId, h, keepingFocus } from "./dom.js";
 import { setLanguage, tr } from "./locale.js";
+import { locateFile } from "./pages.js";
 import { load, store } from "./storage.js";
 
 const REFRESH_MS = 30_000;
@@ -13,27 +14,32 @@ function decisions(namesByReason) {
   return items.length > 0 ? h("ul", {}, items) : h("span.faint", {}, tr("marking-nobody"));
 }
 
-function row(summary) {
+function row(summary, isInstructor) {
   const path = `${location.pathname}-/${summary.key}/`;
   const hasUnsavedEdits = load("outbox", path)?.pending.length > 0;
   const name = h("th", { scope: "row" },
     h("a", { "href": path, "data-focus": summary.key }, summary.name),
     hasUnsavedEdits && h("p.bad", {}, tr("marking-open-to-save")));
+  const links = isInstructor && h("p.links", {},
+    h("a", { href: `${path}decide.html` }, tr("decide-page")),
+    h("a", { href: `${path}?marking` }, tr("decide-link-marking")),
+    h("a", { href: locateFile(`${summary.name}/index.html`) }, tr("decide-link-class")));
 
   if (summary.error) return h("tr", {}, name, h("td.bad", { colspan: 3 }, summary.error));
   return h("tr", {}, name,
     h("td", {}, tr("marking-uploads", { count: summary.uploads, total: summary.students })),
     h("td", {}, h(summary.unmarked > 0 ? "strong" : "span.faint", {}, `${summary.unmarked}`)),
-    h("td", {}, decisions(summary.decisions)));
+    h("td", {}, decisions(summary.decisions), isInstructor && summary.is_pending && h("p.warning", {}, tr("decide-pending")), links));
 }
 
 async function refresh() {
   try {
-    const { title, marker, language, classes } = await callNow({ call: "overview" });
+    const { title, marker, role, has_gradebook, language, classes } = await callNow({ call: "overview" });
     setLanguage(language);
     byId("title").textContent = title;
     byId("marker").textContent = marker;
-    keepingFocus(() => byId("classes").replaceChildren(...classes.map(row)));
+    byId("gradebook").hidden = !has_gradebook;
+    keepingFocus(() => byId("classes").replaceChildren(...classes.map((summary) => row(summary, role === "instructor"))));
     byId("overview").hidden = false;
     byId("alerts").replaceChildren();
   } catch (error) {

@@ -2,10 +2,13 @@
 //
 // One host can serve several classes at different paths, so the path is part of each key.
 
-/** The path of the server's first page. The classes of a folder are below it, and share the token. */
-export const ROOT = location.pathname.replace(/\/-\/[^/]+\/$/, "/");
+/** The path of the folder that has this page's scripts. */
+export const HOME = new URL(".", import.meta.url).pathname;
 
-const keyOf = (name, path = location.pathname) => `${name === "token" ? ROOT : path} ${name}`;
+/** The path of the server's first page. The classes of a folder are below it, and share the token. */
+export const ROOT = HOME.replace(/\/-\/[^/]+\/$/, "/");
+
+const keyOf = (name, path = HOME) => `${name === "token" ? ROOT : path} ${name}`;
 
 /** Returns the value that this page, or the page at `path`, has stored under `name`, or null. */
 export function load(name, path) {

@@ -68,6 +68,8 @@ marking-go-back = Press ← to go back, or choose a student from the list.
 
 marking-no-readable-upload = This student has no upload that could be read.
 marking-no-files = No files were handed in.
+marking-unreadable-upload = The student has handed in an upload, but it cannot be read.
+marking-outdated-decision = the work or the decisions have changed since the page was loaded; look at them again
 marking-other-files = Other files
 marking-left-out = Not shown
 marking-left-out-tab = { $count } not shown
@@ -238,10 +240,10 @@ marking-late-mark =
     }
 marking-adjusted-exercise = { $exercise } is adjusted from { $before } to { $after }
 marking-adjusted-mark = The mark is adjusted from { $before } to { $after }
-marking-held = A doubt holds this mark. The student has none until the instructor settles or accepts the doubt, which the class's `index.html` explains.
+marking-held = A question holds this mark. The student has none until the instructor answers it under “Decisions”.
 marking-lapsed-mark = mark
 marking-lapsed = The adjustment ({ $change }) was for earlier work.
-marking-lapsed-instructor = The student has no mark until you decide: give it the new `attempt` in `adjustments.toml`, or accept the mark without it with the option `--accept` of `rescore`.
+marking-lapsed-instructor = The student has no mark until you keep or drop the adjustment under “Decisions”.
 marking-lapsed-assistant = The student has no mark until the instructor decides.
 
 ## Adjustments
@@ -256,7 +258,7 @@ marking-counts-last = The points count last, after lateness and rounding.
 marking-counts-after-lateness = The points count after caps, penalties and lateness.
 marking-counts-before-lateness = The points count after caps and penalties. Late points are then deducted from the overall mark.
 marking-about-adjustment = A negative number lowers the mark. You see the effect first.
-marking-adjustment-file = This goes into adjustments.toml, where you can change or remove it.
+marking-adjustment-file = You can change or remove this under “Decisions”, where you also apply it.
 marking-give-back = Give back
 marking-take-off = Take off
 
@@ -334,7 +336,7 @@ marking-uploads = { $count } of { $total }
 marking-nobody = Nobody
 marking-open-to-save = Open to save your changes
 marking-cannot-load = The list cannot be loaded
-marking-about-decisions = The instructor finds the reason and the remedy for each decision in the class's `index.html`.
+marking-decision-absent = Absent, without a 0 yet
 marking-decision-lms = The grade in the LMS differs or was cleared
 marking-decision-disputed = Markers disagree
 marking-decision-failed = Could not be graded
@@ -362,7 +364,7 @@ marking-error-no-class = the server has no such class; open your link again
 marking-error-malformed = the request is invalid: { $reason }
 marking-error-other-class = this tab was opened for another class or marker; open your link in a new tab
 marking-error-other-owner = this tab was opened for another class or marker; to save its changes, start the server as before and paste its address here; to mark this class, open your link in a new tab
-marking-error-not-instructor = only the instructor can make adjustments
+marking-error-not-instructor = only the instructor can do this
 marking-error-out-of-order = the request arrived twice, or after a later request
 marking-error-file = the server cannot use a file of the class; tell the instructor
 

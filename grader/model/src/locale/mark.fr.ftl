@@ -72,6 +72,8 @@ marking-go-back = Appuyez sur ← pour revenir, ou choisissez un étudiant dans 
 
 marking-no-readable-upload = Cet étudiant n'a aucun dépôt lisible.
 marking-no-files = Aucun fichier n'a été rendu.
+marking-unreadable-upload = L'étudiant a fait un dépôt, mais celui-ci est illisible.
+marking-outdated-decision = le travail ou les décisions ont changé depuis le chargement de la page ; examinez-les de nouveau
 marking-other-files = Autres fichiers
 marking-left-out = Non affichés
 marking-left-out-tab =
@@ -250,10 +252,10 @@ marking-late-mark =
     }
 marking-adjusted-exercise = { $exercise } est ajusté de { $before } à { $after }
 marking-adjusted-mark = La note est ajustée de { $before } à { $after }
-marking-held = Un doute laisse cette note en suspens. L'étudiant n'en a pas tant que l'enseignant n'a pas levé le doute ou accepté la note ; le fichier `index.html` de la classe donne les détails.
+marking-held = Une question laisse cette note en suspens. L'étudiant n'en a pas tant que l'enseignant n'y a pas répondu dans « Décisions ».
 marking-lapsed-mark = note
 marking-lapsed = L'ajustement ({ $change }) portait sur un travail antérieur.
-marking-lapsed-instructor = L'étudiant n'a pas de note tant que vous n'avez pas décidé : indiquez la nouvelle tentative (`attempt`) dans `adjustments.toml`, ou acceptez la note sans l'ajustement avec l'option `--accept` de `rescore`.
+marking-lapsed-instructor = L'étudiant n'a pas de note tant que vous n'avez pas gardé ou abandonné l'ajustement dans « Décisions ».
 marking-lapsed-assistant = L'étudiant n'a pas de note tant que l'enseignant n'a pas décidé.
 
 ## Adjustments
@@ -268,7 +270,7 @@ marking-counts-last = Les points comptent en dernier, après le retard et l'arro
 marking-counts-after-lateness = Les points comptent après les plafonds, les pénalités et le retard.
 marking-counts-before-lateness = Les points comptent après les plafonds et les pénalités. Les points de retard sont ensuite déduits de la note globale.
 marking-about-adjustment = Un nombre négatif baisse la note. Vous verrez d'abord l'effet.
-marking-adjustment-file = L'ajustement est écrit dans adjustments.toml, où vous pourrez le modifier ou le supprimer.
+marking-adjustment-file = Vous pourrez le modifier ou le retirer dans « Décisions », où vous l'appliquerez aussi.
 marking-give-back = Rendre les points
 marking-take-off = Retirer les points
 
@@ -346,7 +348,7 @@ marking-uploads = { $count } sur { $total }
 marking-nobody = Personne
 marking-open-to-save = Ouvrez pour enregistrer vos modifications
 marking-cannot-load = Impossible de charger la liste
-marking-about-decisions = L'enseignant trouve la raison et le remède de chaque décision dans le fichier `index.html` de la classe.
+marking-decision-absent = Absent, sans 0 pour le moment
 marking-decision-lms = La note sur la plateforme diffère ou a été effacée
 marking-decision-disputed = Les correcteurs sont en désaccord
 marking-decision-failed = Notation impossible
@@ -374,7 +376,7 @@ marking-error-no-class = le serveur n'a pas cette classe ; ouvrez de nouveau vot
 marking-error-malformed = la requête est invalide : { $reason }
 marking-error-other-class = cet onglet a été ouvert pour une autre classe ou un autre correcteur ; ouvrez votre lien dans un nouvel onglet
 marking-error-other-owner = cet onglet a été ouvert pour une autre classe ou un autre correcteur ; pour enregistrer ses modifications, relancez le serveur comme avant et collez son adresse ici ; pour noter cette classe, ouvrez votre lien dans un nouvel onglet
-marking-error-not-instructor = seul l'enseignant peut ajuster une note
+marking-error-not-instructor = seul l'enseignant peut faire cela
 marking-error-out-of-order = la requête est arrivée deux fois, ou après une requête plus récente
 marking-error-file = le serveur ne peut pas utiliser un fichier de la classe ; prévenez l'enseignant
 

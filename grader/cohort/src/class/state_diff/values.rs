@@ -160,7 +160,15 @@ fn name_entry(kind: &str, entry: &Value) -> String {
 /// 2`. A table without such fields, such as an excuse, is described as `granted`.
 fn describe_effect(entry: &Value) -> String {
     let mut fields = Vec::new();
-    for key in ["mark", "points", "attempt", "days", "due", "submitted_at"] {
+    for key in [
+        "mark",
+        "points",
+        "attempt",
+        "days",
+        "due",
+        "submitted_at",
+        "upload",
+    ] {
         if let Some(value) = entry.get(key) {
             fields.push(format!("{key} {}", show(value)));
         }

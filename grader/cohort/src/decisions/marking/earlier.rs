@@ -2,14 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::lines;
 use super::standing::{OtherWork, Standing};
 use super::views::{Comment, Earlier, FileChange};
-use crate::Class;
+use super::{Marking, RequestError, lines};
 use crate::class::marker_files::entry::{Action, MarkerName, Remark};
 use crate::class::work_comparison::Texts;
 use crate::decisions::manual_criterion::ManualCriterion;
 use crate::disk::storage;
+use crate::uploads::work::NO_UPLOAD;
+use crate::{Class, CohortError};
 use moulinette_model::comment::Place;
 use moulinette_model::ids::ExerciseId;
 
@@ -69,6 +70,35 @@ impl Resubmission {
             }
         }
         changes
+    }
+}
+
+impl Marking {
+    /// Returns the differences from the `old` to the `new` [version](super::Work::upload) of some work.
+    /// The path of a file in an exercise starts with that exercise.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the class has no such version, or if its files cannot be read.
+    pub fn compare(&self, old: &str, new: &str) -> Result<Vec<FileChange>, CohortError> {
+        let read = |version: &str| -> Result<Texts, CohortError> {
+            let mut uploads = self.class.state.uploads.iter();
+            if version != NO_UPLOAD && !uploads.any(|upload| upload.has_version(version)) {
+                return Err(RequestError::ForeignUpload.into());
+            }
+
+            let mut texts = Texts::new();
+            for (id, files) in self.class.files(version)? {
+                for (path, text) in files.texts {
+                    let outside = path.strip_prefix("../").map(str::to_owned);
+                    texts.insert(outside.unwrap_or(format!("{id}/{path}")), text);
+                }
+            }
+            Ok(texts)
+        };
+
+        let (old, new) = (read(old)?, read(new)?);
+        Ok(Resubmission { old, new }.changes())
     }
 }
 

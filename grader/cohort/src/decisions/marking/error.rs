@@ -29,6 +29,8 @@ pub enum RequestError {
     MovedDeduction,
     #[error("{}", tr!("marking-outdated-preview"))]
     OutdatedPreview,
+    #[error("{}", tr!("marking-outdated-decision"))]
+    OutdatedDecision,
     #[error("{}", tr!("marking-edit-of-foreign-comment"))]
     EditOfForeignComment,
     #[error("{}", tr!("marking-removal-of-foreign-comment"))]

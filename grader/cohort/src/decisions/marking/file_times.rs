@@ -4,11 +4,11 @@ use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::time::SystemTime;
 
-use crate::disk::layout::{ADJUSTMENTS, LEDGER, STATE_FILE};
+use crate::disk::layout::{ADJUSTMENTS, ANSWERS, LEDGER, STATE_FILE};
 
 /// The files whose change concerns the marking page. An update writes the ledger last, after the
 /// scorecards from which the page takes the automatic results.
-const WATCHED: [&str; 3] = [STATE_FILE, ADJUSTMENTS, LEDGER];
+const WATCHED: [&str; 4] = [STATE_FILE, ADJUSTMENTS, ANSWERS, LEDGER];
 
 /// The modification time of each watched file of a class. The inode number tells apart two files
 /// that were written within one tick of the clock.

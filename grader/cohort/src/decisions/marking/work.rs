@@ -27,6 +27,8 @@ pub struct Work {
     pub upload: String,
     /// The number of the attempt, which counts from 1. It is `None` for an absentee.
     pub attempt: Option<usize>,
+    /// Whether the student's only upload could not be read.
+    pub is_unreadable: bool,
     /// The instructor's scorecard from the last run, if there is one. It is converted
     /// [for display](Scorecard::for_display), so its points are on the course's scale.
     pub card: Option<Scorecard>,
@@ -94,6 +96,7 @@ impl Marking {
             team: super::team_of(student),
             upload,
             attempt: outcome.and_then(|outcome| outcome.attempt),
+            is_unreadable: student.upload.as_ref().is_some_and(|it| it.error.is_some()),
             card,
             exercises,
         })

@@ -73,6 +73,9 @@ pub enum Remedy {
     /// Delete the file with the assistants' links, because the file is unusable.
     #[display("delete it, and make new links with `--invite`")]
     InviteAgain,
+    /// Delete the answers that wait to be applied, because their file is unusable.
+    #[display("delete it, and give the answers again that are not applied yet")]
+    AnswerAgain,
     /// Delete the list of exported grades, because the list is unusable.
     #[display("delete it, and the LMS's grades count as given by hand")]
     ForgetExports,

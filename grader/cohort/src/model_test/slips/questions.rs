@@ -11,7 +11,7 @@ fn read_question(class: &Directory) -> (String, String) {
         |rows| {
             let answers = Vec::from_iter(rows[0].answers.values());
             assert_eq!(answers.len(), 1, "{:?}", rows[0].attention);
-            answers[0].text.clone()
+            answers[0].advice.text.clone()
         },
     );
 

@@ -56,7 +56,7 @@ impl<'a> Classmates<'a> {
     }
 
     /// Returns the members of the team of `student`, or nobody if the student has no team.
-    pub(super) fn team_of(&self, student: &Student) -> &[&'a Student] {
+    pub(crate) fn team_of(&self, student: &Student) -> &[&'a Student] {
         self.teams
             .get(student.team.as_str())
             .map_or(&[], Vec::as_slice)

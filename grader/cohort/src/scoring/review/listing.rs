@@ -48,8 +48,8 @@ pub(crate) fn list<'a>(
                 listing.students.push(row.student);
             }
         }
-        for (&concern, answers) in &row.answers {
-            let (cause, line) = describe_question(row, concern, answers);
+        for (&concern, question) in &row.answers {
+            let (cause, line) = describe_question(row, concern, &question.advice);
             let listing = list.entry(Remark::new(concern, cause)).or_default();
             listing.questions.push((row.student, line));
         }

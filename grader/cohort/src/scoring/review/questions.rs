@@ -5,15 +5,20 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 
-use super::{absence, branches, unread};
-use crate::decisions::adjustments;
+use super::{absence, branches};
 use crate::remark::{Separator, join};
 use crate::scoring::entry::{Entry, Scorer};
+use crate::scoring::question::{Answer, Question};
 use crate::{Class, CohortError, Remark, RemarkKind, Row, Status, Student};
+use moulinette_model::advise;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::points::Points;
-use moulinette_model::{advise, dates};
+
+mod answers;
+
+pub(crate) use answers::{list_for_conflict, pin_attempt};
+use answers::{read_mark, show};
 
 /// A remark, with the answers to it other than that the mark stands.
 pub(crate) struct Finding {
@@ -38,14 +43,6 @@ pub(super) enum Alternative {
     RefusedWork,
     /// The instructor's files or the LMS have a mistake, whose effect is not known.
     Mistake,
-}
-
-/// One answer to a question.
-struct Answer {
-    /// The mark that follows from the answer, if it is known.
-    mark: Option<Points>,
-    /// The mark, and the way to give the answer.
-    text: Message,
 }
 
 impl Finding {
@@ -89,16 +86,15 @@ pub(super) fn ask(
 
     let mut remarks = Vec::new();
     let mut doubts = Vec::new();
-    let mut answers: BTreeMap<RemarkKind, Vec<Message>> = BTreeMap::new();
+    let mut answers: BTreeMap<RemarkKind, Vec<Answer>> = BTreeMap::new();
     for finding in findings {
         let remark = finding.remark.clone();
         if is_doubt(&entry.row, &remark) {
-            let mut others = list_answers(scorer, entry, &finding)?;
+            let mut others = answers::list(scorer, entry, &finding)?;
             others.retain(|answer| answer.mark.is_none() || answer.mark != own_mark);
 
             if !others.is_empty() {
-                let texts = answers.entry(remark.concern).or_default();
-                texts.extend(others.into_iter().map(|answer| answer.text));
+                answers.entry(remark.concern).or_default().extend(others);
                 doubts.push(remark.clone());
             } else if remark.concern != RemarkKind::Failed {
                 // An upload or a repository that fails stays listed, since the cause needs mending.
@@ -116,8 +112,8 @@ pub(super) fn ask(
     }
 
     for (concern, others) in answers {
-        let text = describe_answers(scorer, row, concern, others);
-        row.answers.insert(concern, text);
+        let question = compose(scorer, row, concern, others);
+        row.answers.insert(concern, question);
     }
     hold(scorer.class, entry, &doubts);
     Ok(())
@@ -136,170 +132,6 @@ fn is_doubt(row: &Row<'_>, remark: &Remark) -> bool {
     }
 }
 
-/// Returns the mark of `row`, or its automatic part while hand marks are awaited.
-fn read_mark(row: &Row<'_>) -> Option<Points> {
-    row.mark.or(row.automatic_part)
-}
-
-fn list_answers(
-    scorer: &Scorer<'_>,
-    entry: &Entry<'_>,
-    finding: &Finding,
-) -> Result<Vec<Answer>, CohortError> {
-    if let Some(answer) = keep_adjustments(scorer, entry, &finding.remark)? {
-        return Ok(vec![answer]);
-    }
-
-    let mut answers: Vec<Answer> = Vec::new();
-    for alternative in &finding.alternatives {
-        let answer = evaluate(scorer, entry, finding.remark.concern, alternative)?;
-
-        // More late commits are worth a mention only if they give another mark.
-        let is_repeated = matches!(alternative, Alternative::Times(_))
-            && answers.iter().any(|other| other.mark == answer.mark);
-        if !is_repeated {
-            answers.push(answer);
-        }
-    }
-    Ok(answers)
-}
-
-/// Returns the answer that `alternative` is true, to a question of the kind `concern`.
-fn evaluate(
-    scorer: &Scorer<'_>,
-    entry: &Entry<'_>,
-    concern: RemarkKind,
-    alternative: &Alternative,
-) -> Result<Answer, CohortError> {
-    let row = &entry.row;
-    let target = name_target(scorer, row.student);
-
-    Ok(match *alternative {
-        Alternative::Times(ref times) => {
-            let mark = mark_with_times(scorer, row.student, times)?;
-            let choices = Vec::from_iter(times.iter().map(|(number, time)| {
-                msg!(
-                    "remark-choice-of-time",
-                    target = target.as_str(),
-                    number = number.to_string(),
-                    time = format!("{time:.0}")
-                )
-            }));
-            let choices = join(&choices, Separator::Comma);
-            let text = msg!("remark-answer-times", mark = show(mark), text = choices);
-            Answer { mark, text }
-        }
-        Alternative::Time(number, time) => {
-            let mark = mark_with_times(scorer, row.student, &[(number, time)])?;
-            let text = msg!(
-                "remark-answer-time",
-                mark = show(mark),
-                date = dates::show(time, &scorer.catalog.rules.time_zone),
-                target = target,
-                number = number.to_string(),
-                time = format!("{time:.0}")
-            );
-            Answer { mark, text }
-        }
-        Alternative::Attempt(number) => {
-            // An automatic part cannot be compared with a whole mark.
-            let other = scorer.mark_given_attempt(row.student, number)?.row;
-            let mark = row.mark.map_or(read_mark(&other), |_| other.mark);
-            let number = number.to_string();
-            let text = msg!(
-                "remark-answer-attempt",
-                mark = show(mark),
-                target = target,
-                number = number
-            );
-            Answer { mark, text }
-        }
-        // In a synced class, the mark is for an earlier upload than the draft.
-        Alternative::NoWork if !scorer.class.state.is_synced() && row.attempt.is_some() => Answer {
-            mark: Some(Points::ZERO),
-            text: msg!("remark-answer-no-work", target = target),
-        },
-        Alternative::UnreadWork | Alternative::NoWork => Answer {
-            mark: read_mark(row).filter(|_| has_full_points(entry, concern)),
-            text: msg!("remark-answer-unread"),
-        },
-        Alternative::RefusedWork => Answer {
-            mark: Some(Points::ZERO),
-            text: msg!("remark-answer-refused", target = target),
-        },
-        Alternative::Mistake => Answer {
-            mark: None,
-            text: msg!("remark-answer-mistake"),
-        },
-    })
-}
-
-/// Returns the mark that `student` would have if the attempts with these numbers had these `times`.
-fn mark_with_times(
-    scorer: &Scorer<'_>,
-    student: &Student,
-    times: &[(usize, Timestamp)],
-) -> Result<Option<Points>, CohortError> {
-    let mut student = student.clone();
-    for &(number, time) in times {
-        student.attempts[number - 1].submitted_at = Some(time);
-        student.attempts[number - 1].has_chosen_time = true;
-    }
-    Ok(read_mark(&scorer.mark(&student)?.row))
-}
-
-/// Returns the line of `adjustments.toml` that names `student`, or the team whose work they share.
-fn name_target(scorer: &Scorer<'_>, student: &Student) -> String {
-    if scorer.classmates.team_of(student).len() > 1 {
-        format!("team = {}", toml::Value::from(student.team.as_str()))
-    } else {
-        format!("student = {}", toml::Value::from(student.id.as_str()))
-    }
-}
-
-/// Returns whether no work that a doubt of the kind `concern` is about could earn more than `entry`.
-fn has_full_points(entry: &Entry<'_>, concern: RemarkKind) -> bool {
-    let Some(card) = &entry.card else {
-        return false;
-    };
-
-    // Work that failed to arrive is later, so it would lose at least as much by lateness.
-    let may_be_less_late = entry.row.days_late > 0 && concern != RemarkKind::Failed;
-    entry.row.mark.is_some() && unread::list_imperfect(card).is_empty() && !may_be_less_late
-}
-
-/// Returns the answer that the adjustments which new work has set aside still apply, if `remark` is
-/// about such an adjustment.
-fn keep_adjustments(
-    scorer: &Scorer<'_>,
-    entry: &Entry<'_>,
-    remark: &Remark,
-) -> Result<Option<Answer>, CohortError> {
-    let row = &entry.row;
-    let Some(card) = entry
-        .card
-        .as_ref()
-        .filter(|_| remark.concern == RemarkKind::Decision)
-    else {
-        return Ok(None);
-    };
-
-    let selection =
-        adjustments::sort_out(scorer.class, scorer.decisions(), row.student, row.attempt)?;
-    let is_about_lapse = !selection.lapsed.is_empty() && selection.attention.contains(remark);
-    if !is_about_lapse || !selection.applied.is_empty() || row.mark.is_none() {
-        return Ok(None);
-    }
-
-    let mut card = card.clone();
-    moulinette_score::adjust(&mut card, &selection.lapsed, &scorer.catalog.rules);
-    let text = msg!("remark-answer-adjusted", mark = show(card.mark));
-    Ok(Some(Answer {
-        mark: card.mark,
-        text,
-    }))
-}
-
 /// Decides from when the absentee of `row` gets 0. Until then, asks whether nothing was handed in.
 fn ask_about_absence(scorer: &Scorer<'_>, row: &mut Row<'_>) {
     row.zero_after = absence::find_time_of_zero(scorer, row);
@@ -307,25 +139,32 @@ fn ask_about_absence(scorer: &Scorer<'_>, row: &mut Row<'_>) {
     let is_absent = row.status == Status::Absent && row.student.last_attempt().is_none();
     if is_absent && row.zero_after.is_none() {
         let command = advise_accepting(scorer.class, RemarkKind::Absent, &[row.student]);
-        let text = msg!("remark-answer-absent", command = command);
-        row.answers.insert(RemarkKind::Absent, text);
+        let question = Question {
+            advice: msg!("remark-answer-absent", command = command),
+            own_mark: Some(Points::ZERO),
+            ..Question::default()
+        };
+        row.answers.insert(RemarkKind::Absent, question);
     }
 }
 
-/// Returns the answers to the question of the kind `concern` about `row`: that the mark stands, and
+/// Returns the question of the kind `concern` about `row`, whose answers are that the mark stands, and
 /// the `others`.
-fn describe_answers(
+fn compose(
     scorer: &Scorer<'_>,
     row: &Row<'_>,
     concern: RemarkKind,
-    others: Vec<Message>,
-) -> Message {
-    let mut answers = match read_mark(row) {
-        Some(mark) => vec![msg!("remark-answer-stands", mark = show(Some(mark)))],
+    others: Vec<Answer>,
+) -> Question {
+    let own_mark = read_mark(row);
+    let mut texts = match own_mark {
+        Some(_) => vec![msg!("remark-answer-stands", mark = show(own_mark))],
         None => vec![msg!("remark-answer-unmarked")],
     };
+    let mut answers = Vec::new();
     for other in others {
-        if !answers.contains(&other) {
+        if !texts.contains(&other.advice) {
+            texts.push(other.advice.clone());
             answers.push(other);
         }
     }
@@ -340,11 +179,17 @@ fn describe_answers(
         students = team.to_vec();
     }
 
-    msg!(
+    let advice = msg!(
         "remark-answers",
-        answers = join(&answers, Separator::Semicolon),
+        answers = join(&texts, Separator::Semicolon),
         command = advise_accepting(scorer.class, concern, &students)
-    )
+    );
+    Question {
+        advice,
+        answers,
+        own_mark,
+        is_shared,
+    }
 }
 
 /// Returns the command that settles the questions of the kind `concern` about these `students`.
@@ -357,13 +202,6 @@ pub(super) fn advise_accepting(
     let remarks = format!("{concern}:{}", ids.join(","));
     let dir = class.absolute_dir();
     advise!("rescore {} --accept {} --apply", dir.display(), remarks).to_string()
-}
-
-fn show(mark: Option<Points>) -> Message {
-    match mark {
-        Some(mark) => Message::from(mark.number().to_string()),
-        None => msg!("remark-unknown-mark"),
-    }
 }
 
 /// Takes the mark and the scorecard out of `entry`, which has these open `doubts`.
@@ -400,8 +238,8 @@ fn hold(class: &Class, entry: &mut Entry<'_>, doubts: &[Remark]) {
 
     let mut attention = row.attention.clone();
     attention.retain(|remark| !matches!(remark.concern, RemarkKind::Empty | RemarkKind::Absent));
-    for answers in row.answers.values() {
-        attention.push(Remark::new(RemarkKind::Held, answers.clone()));
+    for question in row.answers.values() {
+        attention.push(Remark::new(RemarkKind::Held, question.advice.clone()));
     }
 
     *row = Row {
@@ -412,6 +250,7 @@ fn hold(class: &Class, entry: &mut Entry<'_>, doubts: &[Remark]) {
         attempt: row.attempt,
         attention,
         answers: row.answers.clone(),
+        accepted: row.accepted.clone(),
         ..Row::unmarked(row.student, Status::Held, reason)
     };
     entry.card = None;

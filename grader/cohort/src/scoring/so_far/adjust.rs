@@ -3,19 +3,16 @@
 //! The adjustment is like one that the instructor typed. The next update announces and records it.
 
 use serde::Deserialize;
-use toml::Value;
 
 use super::MarkSoFar;
 use crate::decisions::adjustments;
+use crate::decisions::adjustments::tables::{self, Decision};
 use crate::decisions::marking::{Marking, RequestError, team_of};
-use crate::disk::layout::ADJUSTMENTS;
-use crate::disk::storage;
-use crate::{Class, CohortError, Student, class};
+use crate::{Class, CohortError, Student};
 use moulinette_model::adjustment::{Adjustment, Change};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::points::Points;
 
-const LOCK: &str = ".adjustments.lock";
 const MAX_REASON_BYTES: usize = 1000;
 
 /// Points that the instructor adds to a mark of a student or a team, or takes from it.
@@ -44,7 +41,8 @@ impl Marking {
         edit: &AdjustmentEdit,
     ) -> Result<MarkSoFar, CohortError> {
         let student = self.student(student)?;
-        let adjusted = self.apply_adjustment(student, edit)?;
+        let text = adjustments::read_file(&self.class().dir)?;
+        let adjusted = self.apply_adjustment(student, edit, &text)?;
         self.score_in(&adjusted.ok_or(RequestError::RepeatedAdjustment)?, student)
     }
 
@@ -59,36 +57,32 @@ impl Marking {
     /// student has another upload by now.
     pub fn save_adjustment(&self, student: &str, edit: &AdjustmentEdit) -> Result<(), CohortError> {
         let student = self.student(student)?;
-        let _lock = class::lock_file(&self.class().dir, LOCK, || {})?;
-        let Some(adjusted) = self.apply_adjustment(student, edit)? else {
-            return Ok(());
-        };
-
-        // If the file is a symbolic link, replace its target.
-        let path = self.class().dir.join(ADJUSTMENTS);
-        let path = path.canonicalize().unwrap_or(path);
-        storage::write(&path, adjusted.state.adjustments.as_bytes())?;
-        Ok(())
+        let dir = &self.class().dir;
+        let text = adjustments::read_file(dir)?;
+        match self.apply_adjustment(student, edit, &text)? {
+            Some(adjusted) => tables::replace_file(dir, &text, &adjusted.state.adjustments),
+            None => Ok(()),
+        }
     }
 
     /// Returns a copy of the class in which `edit` applies to `student`. The adjustments of the
-    /// copy are those of the file, followed by `edit`. Returns `None` if the file has that
+    /// copy are those in `text`, followed by `edit`. Returns `None` if `text` has that
     /// adjustment already.
     fn apply_adjustment(
         &self,
         student: &Student,
         edit: &AdjustmentEdit,
+        text: &str,
     ) -> Result<Option<Class>, CohortError> {
         let adjustment = self.validate_adjustment(student, edit)?;
         let attempt = self.shown_attempt(student).ok_or(RequestError::NoUpload)?;
 
-        let text = adjustments::read_file(&self.class().dir)?;
-        let unchanged = self.copy_with_adjustments(text.clone())?;
+        let unchanged = self.copy_with_adjustments(text.to_owned())?;
         if self.has_adjustment(&unchanged, student, attempt, &adjustment)? {
             return Ok(None);
         }
 
-        let extended = self.copy_with_adjustments(append_table(&text, student, edit, attempt))?;
+        let extended = self.copy_with_adjustments(append_table(text, student, edit, attempt))?;
         if !self.has_adjustment(&extended, student, attempt, &adjustment)? {
             return Err(RequestError::IneffectiveAdjustment.into());
         }
@@ -171,24 +165,15 @@ impl Marking {
 /// The table names the `attempt` that the instructor saw, because the file may be copied to a class
 /// that has a later upload. There, a new table without `attempt` would count for that upload too.
 fn append_table(text: &str, student: &Student, edit: &AdjustmentEdit, attempt: usize) -> String {
-    let quote = |text: &str| Value::from(text).to_string();
-
-    let mut lines = vec!["[[adjustment]]".to_owned()];
-    lines.push(match team_of(student).as_str() {
-        "" => format!("student = {}", quote(student.id.as_str())),
-        team => format!("team = {}", quote(team)),
-    });
-    if let Some(exercise) = &edit.exercise {
-        lines.push(format!("exercise = {}", quote(exercise.as_str())));
-    }
-    lines.push(format!("attempt = {attempt}"));
-    lines.push(format!("points = {}", edit.points));
-    lines.push(format!("reason = {}", quote(edit.reason.trim())));
-
-    let separator = match text {
-        "" => "",
-        _ if text.ends_with('\n') => "\n",
-        _ => "\n\n",
+    let team = Some(team_of(student)).filter(|team| !team.is_empty());
+    let decision = Decision {
+        student: team.is_none().then(|| student.id.to_string()),
+        team,
+        exercise: edit.exercise.as_ref().map(ToString::to_string),
+        attempt: Some(attempt),
+        points: Some(edit.points),
+        reason: Some(edit.reason.trim().to_owned()),
+        ..Decision::default()
     };
-    format!("{text}{separator}{}\n", lines.join("\n"))
+    tables::append(text, &decision)
 }
