@@ -24,7 +24,7 @@ fn large_order_is_short() {
 
 RULES = f"""\
 scale = 20
-pass_mark = 10
+pass_mark = "50%"
 time_zone = "UTC"
 
 [late]
@@ -56,9 +56,9 @@ def at(hours):
 
 
 def run(*args):
-    """Runs moulinette, which ends with the status 3 while some work has no mark."""
+    """Runs moulinette, which may fail only because some work has no mark."""
     done = subprocess.run([os.environ["MOULINETTE"], *args], capture_output=True, text=True, check=False)
-    assert done.returncode in (0, 3), done
+    assert done.returncode == 0 or "has no grade yet" in done.stderr, done
     return done.stdout
 
 
