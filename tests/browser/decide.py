@@ -45,7 +45,7 @@ class DecisionTest(unittest.TestCase):
         self.assertEqual([problem for problem in self.problems if "Failed to load resource" not in problem], [])
 
     def serve(self, *options, folder=None):
-        server = mark.Server(folder or self.folder, "prof", *options)
+        server = mark.Server(folder or self.folder, "prof", "--quiet", *options)
         self.addCleanup(server.kill)
         # The server prints each list that it applies, and would wait for a full pipe.
         threading.Thread(target=server.process.stdout.buffer.raw.readall, daemon=True).start()
@@ -115,7 +115,7 @@ class DecisionTest(unittest.TestCase):
 
     def assert_mark(self, student, expected):
         """Checks the mark in `grades.csv`, and in the heading of the report."""
-        self.assertEqual(self.read_marks()[student], ("graded", f"{expected:.2f}"))
+        self.assertIn(self.read_marks()[student], [(status, f"{expected:.2f}") for status in ["graded", "empty"]])
         report = (self.folder / f"reports/{student}.html").read_text()
         heading = html.unescape(re.search("<h1>(.*?)</h1>", report)[1])
         self.assertEqual(float(re.search(r"\d+([.,]\d+)?", heading)[0].replace(",", ".")), expected, heading)

@@ -23,7 +23,7 @@ class Everyday(decide.DecisionTest):
         page = self.open(self.serve().url)
         reason = 'An "example" <b>reason</b>'
 
-        self.fill_in("jo", "extension", days="1", reason=reason)
+        self.fill_in("jo", "extension", days="1", reason="Ill on the due day")
         self.assertRegex(self.read_preview()[0], "^Jo Example 13.5 → 15 Due on")
         self.screenshot("decision-preview")
         self.save()

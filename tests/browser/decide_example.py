@@ -5,6 +5,8 @@ The marks are out of 20. The work was due 30 hours ago, and each late day costs 
 
 import csv
 import os
+import re
+import shutil
 import subprocess
 from datetime import UTC, datetime, timedelta
 
@@ -56,9 +58,9 @@ def at(hours):
 
 
 def run(*args):
-    """Runs moulinette, which may fail only because some work has no mark."""
+    """Runs moulinette, which may fail only because some work has no mark, or because an edit waits."""
     done = subprocess.run([os.environ["MOULINETTE"], *args], capture_output=True, text=True, check=False)
-    assert done.returncode == 0 or "has no grade yet" in done.stderr, done
+    assert done.returncode == 0 or re.search("has no grade yet|edit waits", done.stdout + done.stderr), done
     return done.stdout
 
 
@@ -147,7 +149,7 @@ def git(repository, *args, hours=0):
 
 def write_repositories(root):
     """Collects repositories into the class `root/git`, returns the final reports, and collects again."""
-    repositories = {student: root / "server" / student for student in ["ada", "bob", "cleo", "dev", "eve"]}
+    repositories = {student: root / "server" / student for student in ["ada", "bob", "cleo", "dev", "eve", "fay"]}
     for repository in repositories.values():
         repository.mkdir(parents=True)
         git(repository, "init", "--initial-branch=main")
@@ -159,13 +161,15 @@ def write_repositories(root):
     git(repositories["bob"], "switch", "main")
     commit(repositories["cleo"], 10, -5)
     commit(repositories["dev"], 15, -5)
+    commit(repositories["fay"], 10, -5)
     repositories["eve"] = repositories["dev"]
 
     write_table(root / "list.csv", [["id", "name", "repository"], *([it, name(it), path] for it, path in repositories.items())])
     folder = root / "git"
     grade(root, "--output", folder, "--roster", root / "list.csv")
-    run("rescore", folder, "--accept", "unverified:bob,cleo,dev,eve", "--apply", "--return-reports")
+    run("rescore", folder, "--accept", "unverified:bob,cleo,dev,eve,fay", "--apply", "--return-reports")
 
     commit(repositories["cleo"], 20, 30)
+    shutil.rmtree(repositories["fay"])
     run("cohort", "--output", folder)
     return folder

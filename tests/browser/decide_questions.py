@@ -74,9 +74,9 @@ class Folders(Questions, decide.DecisionTest):
     questions = (
         ("undated", "bob", [20, 16]),
         ("early", "dev", [20, 16]),
-        ("conflict", "eve", [20, 10]),
+        ("conflict", "eve", [10, 20]),
         ("decision", "hal", [20, 18]),
-        ("failed", "ida", [15]),
+        ("unread", "ida", [0, 15]),
         ("absent", "kai", [0]),
     )
 
@@ -107,6 +107,7 @@ class Repositories(Questions, decide.DecisionTest):
         ("unverified", "ada", [20, 16]),
         ("returned", "cleo", [16, 10]),
         ("identity", "dev", [15]),
+        ("failed", "fay", [10]),
     )
 
     def check_other_answers(self):

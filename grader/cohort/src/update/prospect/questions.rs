@@ -76,6 +76,11 @@ pub(super) fn list(
     row: &Row<'_>,
     rows: &BTreeMap<&StudentId, Row<'_>>,
 ) -> Result<Vec<OpenQuestion>, CohortError> {
+    // The other doubts on an unmatched upload matter only once it is a student's.
+    if row.student.is_unmatched_author {
+        return Ok(Vec::from_iter(ask_for_author(scorer, row)));
+    }
+
     let mut questions = Vec::new();
     for (&kind, question) in &row.answers {
         let mut answers = vec![let_stand(scorer, row, rows, kind, question)];
@@ -87,23 +92,25 @@ pub(super) fn list(
         questions.push(compose(row, kind, answers));
     }
 
-    // These two have no mark that could stand, or hold none.
+    // A conflict has no mark that could stand.
     if row.status == Status::Conflict {
         let answers = review::list_for_conflict(scorer, row)?;
         let buttons = answers.into_iter().map(Button::from).collect();
         questions.push(compose(row, RemarkKind::Conflict, buttons));
     }
-    let accept = name_acceptances(scorer, row, RemarkKind::Unmatched);
-    if row.student.is_unmatched_author && !accept.is_empty() {
-        let button = Button {
-            label: tr!("answer-nobody"),
-            mark: None,
-            decisions: Vec::new(),
-            accept,
-        };
-        questions.push(compose(row, RemarkKind::Unmatched, vec![button]));
-    }
     Ok(questions)
+}
+
+/// Returns the question whose upload `row` is for, unless the instructor has said that it is nobody's.
+fn ask_for_author(scorer: &Scorer<'_>, row: &Row<'_>) -> Option<OpenQuestion> {
+    let button = Button {
+        label: tr!("answer-nobody"),
+        mark: None,
+        decisions: Vec::new(),
+        accept: name_acceptances(scorer, row, RemarkKind::Unmatched),
+    };
+    let is_open = !button.accept.is_empty();
+    is_open.then(|| compose(row, RemarkKind::Unmatched, vec![button]))
 }
 
 fn compose(row: &Row<'_>, kind: RemarkKind, answers: Vec<Button>) -> OpenQuestion {
