@@ -113,9 +113,9 @@ class Pages(unittest.TestCase):
         french = shutil.copytree(self.out, self.root / "french")
         moulinette("rescore", french, "--apply", "--lang", "fr")
         self.page.goto((french / "index.html").as_uri())
-        self.assertEqual(self.texts("h1"), ["Résultats de la classe : ex00, ex26"])
+        self.assertEqual(self.texts("h1"), ["Résultats de la classe\u00a0: ex00, ex26"])
         self.assertEqual(self.texts("[data-id=s020] td")[0], "45,00")
-        self.assertIn("aucun dépôt", self.texts("#attention td"))
+        self.assertIn("aucun dépôt", self.page.inner_text("#attention"))
         self.assertEqual((french / "grades.csv").read_bytes(), (self.out / "grades.csv").read_bytes())
         self.assertEqual([(it / "grades.ods").exists() for it in [self.out, french]], [False, True])
 
@@ -132,6 +132,28 @@ class Pages(unittest.TestCase):
         self.page.fill("#students input", "ZOE")
         self.assertEqual(self.texts("#heat-map tbody th:visible"), [MARKUP_NAME])
         self.assertEqual(self.texts("i"), [])
+
+    def test_the_filter_finds_a_status_but_no_mark(self):
+        for section in ["#students", "#uploads"]:
+            self.page.fill(f"{section} input", "absent")
+            self.assertEqual(self.texts(f"{section} tbody th:visible"), [MARKUP_NAME])
+        self.page.fill("#students input", "100.00")
+        self.assertEqual(self.texts("#students tbody th:visible"), [])
+
+    def test_the_row_of_means_hides_no_student(self):
+        self.page.set_viewport_size({"width": 1280, "height": 800})
+        last, means = [self.page.locator(f"#heat-map {it}").bounding_box() for it in ["tbody tr:last-child", "tfoot"]]
+        self.assertGreaterEqual(means["y"] + 1, last["y"] + last["height"])
+        self.assertIn("300 rows", self.page.inner_text("#students .more-rows"))
+
+    def test_the_page_has_the_due_date_and_what_was_too_hard(self):
+        self.assertIn("due on 2027-01-31 23:59", self.page.inner_text("#deadlines"))
+        self.assertEqual(self.page.inner_text("#marking code"), f"moulinette mark {self.out.resolve()}")
+        capped = len(self.texts("#heat-map tbody small:has-text('capped')"))
+        self.assertIn(f"({capped} of 299)", self.page.inner_text("#capped"))
+        shares = [int(text.split("%")[0]) for text in self.texts("#criterion-means td:nth-child(4)")]
+        self.assertEqual(shares, sorted(shares))
+        self.assertLess(shares[0], shares[-1])
 
     def test_the_title_names_the_exercises(self):
         self.assertEqual(self.texts("h1"), ["Class results: ex00, ex26"])
@@ -165,6 +187,8 @@ class Pages(unittest.TestCase):
         self.page.set_viewport_size({"width": 1100, "height": 745})
         self.assertLess(self.page.locator("#heat-map tbody tr").first.bounding_box()["y"], 600)
         if "SCREENSHOTS" in os.environ:
+            # The manual's picture must not depend on the name of a temporary folder.
+            self.page.eval_on_selector("#marking code", "it => it.textContent = 'moulinette mark /home/example/class'")
             self.page.dblclick("#heat-map button:text-is('Mark')")
             self.page.screenshot(path=Path(os.environ["SCREENSHOTS"], "class-page.png"))
             self.page.locator("#suspects").screenshot(path=Path(os.environ["SCREENSHOTS"], "class-review.png"))

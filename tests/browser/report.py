@@ -125,6 +125,11 @@ class Report(unittest.TestCase):
         failure = page.locator("#ex02 > .failure").nth(int(link.inner_text()) - 1)
         self.assertTrue(failure.evaluate("it => it.open && it.matches(':target')"))
 
+    def test_the_summary_ends_in_the_overall_mark(self):
+        for options in [{}, PHONE]:
+            last = self.open(**options).locator(".overview tr").last
+            self.assertEqual(last.inner_text().split(), ["Overall", "mark", f"{self.card['mark']:.2f}", "/", "100"])
+
     def test_the_keyboard_steps_through_a_raft_failure(self):
         page = self.open(viewport={"width": 1200, "height": 750})
         failure = self.expand(page, RAFT)
@@ -189,7 +194,7 @@ class Report(unittest.TestCase):
         for diagram in [every_event("Ping"), stale_read("7")]:
             card = self.card_with(diagram)
             card["exercises"][0].update(notation="`t2` is term 2.", notation_translations={"fr": "`t2` : mandat 2."})
-            for lang, rule, notation in [("en", "rule", "t2 is term 2."), ("fr", "règle", "t2 : mandat 2.")]:
+            for lang, rule, notation in [("en", "rule", "t2 is term 2."), ("fr", "règle", "t2\u00a0: mandat 2.")]:
                 figure = self.open(card, lang=lang).locator("figure")
                 self.assertIn(rule, figure.locator(".reason dt").all_inner_texts())
                 self.assertEqual(figure.locator(".notation").inner_text(), notation)

@@ -54,6 +54,7 @@ mod stated_times;
 pub(crate) mod status;
 pub mod synced;
 pub(crate) mod teachers_grades;
+pub(crate) mod term_folder;
 pub mod version;
 pub(crate) mod waiting;
 pub(crate) mod work_comparison;

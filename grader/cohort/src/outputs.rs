@@ -87,7 +87,7 @@ pub(super) fn publish<'a>(
     }
     writer.write(
         PAGE,
-        page::render(class, draft.page, &attention)?.as_bytes(),
+        page::render(class, catalog, draft.page, &attention)?.as_bytes(),
     )?;
     for (name, text) in class.state.rubrics.files() {
         let file = format!("{APPLIED_RUBRICS}/{name}");

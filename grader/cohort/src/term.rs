@@ -4,12 +4,13 @@
 //! gradebook is derived from the recorded marks of the classes, and decides nothing itself.
 
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
+use crate::class::term_folder::FILE;
 use crate::class::{folder, lock_file, waiting};
 use crate::disk::ledger::{self, Ledger};
 use crate::disk::storage::{self, Format, Remedy};
@@ -29,9 +30,9 @@ mod gradebook;
 mod outputs;
 mod standing;
 
+pub use crate::class::term_folder::{find_around, is_term};
 use gradebook::Gradebook;
 
-const FILE: &str = ".term.json";
 const LOCK: &str = ".term.lock";
 
 /// The settings of a term, as the last command on the whole term has read them from the course.
@@ -116,17 +117,6 @@ impl Term {
 /// Fails if the folder cannot be created or written.
 pub fn create_folder(dir: &Path) -> Result<(), CohortError> {
     lock_file(dir, LOCK, || ()).map(drop)
-}
-
-/// Returns whether `dir` is the folder of a term.
-pub fn is_term(dir: &Path) -> bool {
-    dir.join(FILE).is_file() && !folder::is_class(dir)
-}
-
-/// Returns the folder of the term that has the class in `dir`, if there is one.
-pub fn find_around(dir: &Path) -> Option<PathBuf> {
-    let parent = dir.canonicalize().ok()?.parent()?.to_owned();
-    is_term(&parent).then_some(parent)
 }
 
 /// Returns whether the gradebook of the term in `dir` has its marks on this `scale`.

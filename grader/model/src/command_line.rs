@@ -7,7 +7,7 @@
 
 use std::cell::Cell;
 use std::fmt::{self, Display};
-use std::path::PathBuf;
+use std::path::{self, PathBuf};
 use std::sync::{LazyLock, PoisonError, RwLock};
 
 use serde::{Deserialize, Serialize};
@@ -126,6 +126,12 @@ impl CommandLine {
         let needs_rubrics = !is_stored && self.is_one_of(&WITH_RUBRICS);
         let runs_submissions = self.is_one_of(&WITH_SANDBOX);
 
+        // A class keeps the commands of its remarks in its files, which are read from any folder.
+        let mut cache_dir = context.cache_dir.clone();
+        if self.is_one_of(&ON_A_CLASS) {
+            cache_dir = cache_dir.map(|dir| path::absolute(&dir).unwrap_or(dir));
+        }
+
         // Each entry has an option, its value in the current run, and whether this command needs it.
         let text = |path: &Option<PathBuf>| path.as_ref().map(|path| path.display().to_string());
         let options = [
@@ -137,7 +143,7 @@ impl CommandLine {
             ("--course", text(&context.course), needs_course),
             ("--rubrics", text(&context.rubrics), needs_rubrics),
             ("--sandbox", context.sandbox.clone(), runs_submissions),
-            ("--cache-dir", text(&context.cache_dir), true),
+            ("--cache-dir", text(&cache_dir), true),
         ];
 
         let mut line = self.clone();
@@ -234,6 +240,20 @@ mod tests {
                 format!("[{value}]")
             );
         }
+    }
+
+    #[test]
+    fn command_on_a_class_names_the_cache_for_any_folder() {
+        let context = Context {
+            cache_dir: Some("cache".into()),
+            ..Context::default()
+        };
+        let cache_dir = std::env::current_dir().unwrap().join("cache");
+
+        let arguments = advise!("mark {}", "/class").arguments(&context);
+
+        let expected = ["mark", "/class", "--cache-dir", cache_dir.to_str().unwrap()];
+        assert_eq!(arguments, expected);
     }
 
     #[test]

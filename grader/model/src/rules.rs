@@ -204,7 +204,7 @@ pub struct LatePolicy {
 }
 
 /// Selects the mark from which late work loses its points.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, JsonSchema)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum DeductFrom {
     /// The mark of each late exercise, down to 0. An exercise without points thus loses nothing.

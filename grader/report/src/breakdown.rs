@@ -1,9 +1,10 @@
 //! The table that explains an exercise's mark: its criteria, then the cap, the penalties, the
 //! limits, lateness and adjustments. The lines add up exactly to the mark that is shown. The HTML
-//! report and `explain` show the same lines.
+//! report and `explain` show the same lines, and [`total`] leads on to the overall mark.
 
 use textwrap::core::display_width;
 
+use moulinette_model::adjustment::AppliedAdjustment;
 use moulinette_model::ids::CheckId;
 use moulinette_model::locale::{decimal, tr};
 use moulinette_model::points::Points;
@@ -15,12 +16,23 @@ use moulinette_score::scorecard::{
 use super::page::{self, BOLD, DIM, FAILED, PASSED, PLAIN, Page};
 use super::view::{self, Amount};
 
+mod total;
+
+pub(crate) use total::summarize;
+
 /// The columns of a bar in a terminal.
 const BAR_WIDTH: usize = 10;
 /// The width below which a terminal gets no bars.
 const MIN_WIDTH_FOR_BARS: usize = 60;
 /// The most columns of a label in a terminal.
 const MAX_LABEL_WIDTH: usize = 56;
+
+/// Lines that add up to a mark.
+pub(crate) struct Table<'c> {
+    pub(crate) lines: Vec<Line<'c>>,
+    /// The last line, with the mark.
+    pub(crate) result: Line<'c>,
+}
 
 /// One line of the table. Its texts are not escaped.
 #[derive(Default)]
@@ -38,6 +50,8 @@ pub(crate) struct Line<'c> {
     pub(crate) summary: Option<String>,
     /// Whether the line takes points away.
     pub(crate) is_loss: bool,
+    /// Whether the line only repeats the sum of the lines above it.
+    pub(crate) is_subtotal: bool,
     /// The checks that did not pass, and cost the points of this line.
     pub(crate) checks: Vec<&'c CheckId>,
     /// The criterion that the line is about.
@@ -58,6 +72,31 @@ impl Line<'_> {
             None => String::new(),
         }
     }
+}
+
+/// Returns the table of `exercise`, unless it has no lines. If the exercise is the only one, the table
+/// ends in the overall mark.
+pub(crate) fn table<'c>(card: &Scorecard, exercise: &'c ExerciseScore) -> Option<Table<'c>> {
+    let mut lines = lines(card, exercise);
+    if !total::continues_exercise(card) {
+        let result = result(card, exercise);
+        return (!lines.is_empty()).then_some(Table { lines, result });
+    }
+
+    lines.push(Line {
+        is_subtotal: true,
+        ..result(card, exercise)
+    });
+    lines.extend(total::list_steps(card));
+    let result = total::result(card)?;
+    Some(Table { lines, result })
+}
+
+/// Returns the table that leads to the overall mark, if that mark is not simply the mean and the
+/// [`table`] of no exercise ends in it.
+pub(crate) fn closing_table(card: &Scorecard) -> Option<Table<'static>> {
+    let is_shown = total::continues_exercise(card) && view::listed(card).next().is_some();
+    summarize(card).filter(|table| !is_shown && !table.lines.is_empty())
 }
 
 /// Returns the lines that lead to the mark of `exercise`, in the order of the computation. There
@@ -83,7 +122,10 @@ pub(crate) fn lines<'c>(card: &Scorecard, exercise: &'c ExerciseScore) -> Vec<Li
     let subtotal = sum(&lines);
     lines.extend(floor(subtotal));
     lines.extend(bonus_limit(card, exercise, subtotal));
-    lines.extend(exercise.late.as_ref().map(|it| lateness(card, it)));
+    let is_late_below = card.late_deduction.is_some() && total::continues_exercise(card);
+    if !is_late_below {
+        lines.extend(exercise.late.as_ref().map(|it| lateness(card, it)));
+    }
     lines.extend(adjustments);
 
     // Each line is rounded, whereas the mark comes from the exact points.
@@ -102,14 +144,17 @@ fn sum(lines: &[Line<'_>]) -> Amount {
     lines.iter().map(|line| line.amount).sum()
 }
 
-/// Returns the last line of the table, with the mark of `exercise`.
+/// Returns the line with the mark of `exercise`. It says plainly "Mark" only if that is also the
+/// overall mark.
 pub(crate) fn result(card: &Scorecard, exercise: &ExerciseScore) -> Line<'static> {
     let (earned, _) = card.marks_of(exercise);
     let possible = card.scale.maximum();
-    let label = if exercise.provisional {
-        tr!("breakdown-provisional-mark")
-    } else {
-        tr!("column-mark")
+    let is_overall_mark = total::is_one_exercise(card) && !total::continues_exercise(card);
+    let label = match (is_overall_mark, exercise.provisional) {
+        (true, true) => tr!("breakdown-provisional-mark"),
+        (true, false) => tr!("column-mark"),
+        (false, true) => tr!("breakdown-provisional-exercise-mark"),
+        (false, false) => tr!("breakdown-exercise-mark"),
     };
 
     Line {
@@ -177,7 +222,7 @@ fn rescaling(card: &Scorecard, exercise: &ExerciseScore) -> Option<Line<'static>
 fn cap(exercise: &ExerciseScore) -> Option<Line<'_>> {
     let cap = exercise.cap.as_ref()?;
     Some(Line {
-        summary: (!exercise.is_cap_undecided()).then(|| tr!("is-capped")),
+        summary: view::name_cap(exercise),
         checks: cap.checks.iter().collect(),
         ..change(view::cap(exercise)?, cap.uncapped, cap.scaled)
     })
@@ -253,17 +298,17 @@ fn lateness<'c>(card: &Scorecard, late: &Lateness) -> Line<'c> {
 }
 
 fn adjustments(card: &Scorecard, exercise: &ExerciseScore) -> Vec<Line<'static>> {
-    let mut lines = Vec::new();
-    for applied in view::adjustments(card, exercise) {
-        let cause = tr!("breakdown-adjusted");
-        let line = change(capitalize(&cause), applied.before, applied.after);
-        lines.push(Line {
-            detail: applied.reason.clone(),
-            summary: Some(cause),
-            ..line
-        });
+    view::adjustments(card, exercise).map(adjustment).collect()
+}
+
+fn adjustment(applied: &AppliedAdjustment) -> Line<'static> {
+    let cause = tr!("breakdown-adjusted");
+    let line = change(capitalize(&cause), applied.before, applied.after);
+    Line {
+        detail: applied.reason.clone(),
+        summary: Some(cause),
+        ..line
     }
-    lines
 }
 
 /// Returns a line for a `cause` that costs `lost` points.
@@ -313,23 +358,21 @@ struct Widths {
     out_of: usize,
 }
 
-/// Writes the table of `exercise` as a paragraph of a terminal report, if the exercise has a table.
-pub(crate) fn write(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore) {
-    let lines = lines(card, exercise);
-    if lines.is_empty() {
-        return;
-    }
-
-    let result = result(card, exercise);
-    let widths = measure(&lines, &result, page.width);
+/// Writes a table as a paragraph of a terminal report.
+pub(crate) fn write(page: &mut Page, Table { lines, result }: &Table<'_>) {
+    let widths = measure(lines, result, page.width);
+    let table_width = widths.label + widths.bar + widths.value + widths.out_of + 3;
+    let rule = "─".repeat(table_width);
 
     page.blank();
-    for line in &lines {
+    for (index, line) in lines.iter().enumerate() {
+        if line.is_subtotal && index > 0 {
+            page.code(2, DIM, &rule);
+        }
         write_line(page, line, &widths, PLAIN);
     }
-    let table_width = widths.label + widths.bar + widths.value + widths.out_of + 3;
-    page.code(2, DIM, &"─".repeat(table_width));
-    write_line(page, &result, &widths, BOLD);
+    page.code(2, DIM, &rule);
+    write_line(page, result, &widths, BOLD);
     page.blank();
 }
 

@@ -8,11 +8,12 @@ use std::collections::BTreeMap;
 use crate::figures::Figures;
 use moulinette_model::adjustment::AppliedAdjustment;
 use moulinette_model::ids::ExerciseId;
-use moulinette_model::locale::tr;
+use moulinette_model::locale::{decimal, tr};
 use moulinette_model::points::Points;
 use moulinette_model::scale::Scale;
 
 mod checks;
+mod criteria;
 mod distribution;
 mod heat_map;
 pub mod layout;
@@ -36,8 +37,8 @@ pub struct Student {
     pub report: String,
     /// A remark for the staff, such as the reason for a missing mark.
     pub note: String,
-    /// Whether the instructor has excused the student. `note` then says so, with the reason.
-    pub is_excused: bool,
+    /// The reason why the student's work has no mark, if it has none.
+    pub unmarked: Option<Unmarked>,
     /// Whether this is the author of an upload that matches nobody on the roster.
     pub is_unmatched: bool,
     /// The team's name, or empty.
@@ -46,12 +47,45 @@ pub struct Student {
     pub days_late: u32,
     /// The upper bound of a provisional mark.
     pub mark_at_most: Option<Points>,
-    /// The mark that the student would have, if a doubt did not hold it.
-    pub held_mark: Option<Points>,
     /// The attempts, in order of arrival.
     pub attempts: Vec<Attempt>,
     /// The number of the attempt that counts, from 1.
     pub counted: Option<usize>,
+}
+
+/// The reason why a student has no mark for any work.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Unmarked {
+    /// A question is open. The student would otherwise have this mark, if it is known.
+    Held(Option<Points>),
+    /// A question is open, and hand marks are missing too.
+    HeldAndAwaiting,
+    /// Hand marks are missing.
+    Awaiting,
+    /// The student is excused. [`Student::note`] then says so, with the reason.
+    Excused,
+    /// There is no upload, and no 0 yet.
+    Absent,
+    /// There is no upload, and the LMS and the term get a 0.
+    AbsentWithZero,
+    /// The upload is not graded yet, or could not be graded.
+    Ungraded,
+}
+
+impl Unmarked {
+    /// Names the reason in a few words.
+    fn describe(self) -> String {
+        match self {
+            Self::Held(Some(mark)) => tr!("class-cell-held", mark = decimal(mark.number())),
+            Self::Held(None) => tr!("class-cell-held-unmarked"),
+            Self::HeldAndAwaiting => tr!("class-cell-held-awaiting"),
+            Self::Awaiting => tr!("class-cell-awaiting"),
+            Self::Excused => tr!("class-cell-excused"),
+            Self::Absent => tr!("class-cell-absent"),
+            Self::AbsentWithZero => tr!("class-row-zero"),
+            Self::Ungraded => tr!("class-cell-ungraded"),
+        }
+    }
 }
 
 /// One upload of a student.
@@ -86,8 +120,15 @@ pub struct ClassPage {
     pub attention: Vec<Attention>,
     /// The name of the assignment, or the IDs of its exercises.
     pub assignment: String,
+    /// A paragraph for each due date, with the late rule. Empty if there is no due date.
+    pub deadlines: Vec<String>,
+    /// The command that serves the page for questions and hand marks.
+    pub mark_command: String,
+    /// The URL of the term's page, relative to this page, if the class is in a term.
+    pub term: Option<String>,
     /// The figures at the top of the page.
     pub figures: Figures,
+    criteria: criteria::Criteria,
     uncounted: uncounted::Checks,
     scale: Scale,
     pass_mark: Points,
@@ -103,8 +144,6 @@ pub struct ClassPage {
 struct Row {
     student: Student,
     has_report: bool,
-    /// Whether hand marks are awaited, so that the student's results show only the automatic part.
-    is_awaiting: bool,
     mark: Option<Points>,
     passed: bool,
     /// Whether the range of a provisional mark has both passing and failing marks.
@@ -119,7 +158,6 @@ impl Row {
     /// Copies the overall result from `results`. There is no mark while hand marks are awaited.
     fn record_mark(&mut self, results: &Results) {
         self.has_report = true;
-        self.is_awaiting = results.is_awaiting;
         self.adjustments.clone_from(&results.adjustments);
         self.mark = results.mark.filter(|_| !results.is_awaiting);
         self.passed = results.passed;
@@ -199,6 +237,9 @@ impl ClassPage {
         let stats = self.exercises.entry(exercise.id.clone()).or_default();
         stats.add(row_index, &exercise);
 
+        if !row.student.is_unmatched {
+            self.criteria.add(&exercise.id, exercise.criteria);
+        }
         for check in exercise.uncounted {
             self.uncounted.add(row_index, &exercise.id, check);
         }
@@ -219,6 +260,25 @@ impl ClassPage {
     /// Returns the number of students whose row `matches`.
     fn count(&self, matches: impl Fn(&Row) -> bool) -> usize {
         self.rows.iter().filter(|row| matches(row)).count()
+    }
+
+    /// Returns the rows that count in the class's figures. An unmatched upload counts in none.
+    fn counted_rows(&self) -> impl Iterator<Item = &Row> {
+        self.rows.iter().filter(|row| !row.student.is_unmatched)
+    }
+
+    /// Returns the students who are capped in `exercise`, out of those who submitted it. For `None`,
+    /// any exercise counts.
+    fn count_capped(&self, exercise: Option<&ExerciseId>) -> Ratio {
+        let mut capped = Ratio::default();
+        for row in self.counted_rows() {
+            let mut cells = Vec::from_iter(&row.cells);
+            cells.retain(|(id, cell)| cell.has_work() && exercise.is_none_or(|it| it == *id));
+            if !cells.is_empty() {
+                capped.record(cells.iter().any(|(_, cell)| cell.is_capped));
+            }
+        }
+        capped
     }
 
     /// Renders the page. `similarity` is the relative URL of the similarity report.

@@ -77,18 +77,29 @@ pub fn explain(
     }
 
     crate::crates::write_lacking(&mut page, exercises.iter().copied());
-    for exercise in exercises {
+    for &exercise in &exercises {
         write_exercise(&mut page, card, exercise, options);
         hand_marks::write(&mut page, card, exercise);
     }
-    if exercise.is_none() && !practice::is_marked(card) {
+    if practice::is_marked(card) {
+        return Ok(page.finish());
+    }
+
+    if exercise.is_none() {
         write_overall_result(&mut page, card);
+    } else {
+        for rule in overall::describe_late_rules(exercises, card.scale) {
+            page.text(0, WARNING, &rule);
+        }
     }
     Ok(page.finish())
 }
 
-/// Writes the missing exercises, the notices, the gates and the overall mark.
+/// Writes the steps to the overall mark, the missing exercises, the notices, the gates and that mark.
 fn write_overall_result(page: &mut Page, card: &Scorecard) {
+    if let Some(table) = breakdown::closing_table(card) {
+        breakdown::write(page, &table);
+    }
     if let Some(missing) = overall::missing(card) {
         page.text(0, WARNING, &missing);
     }
@@ -151,7 +162,9 @@ fn write_exercise(page: &mut Page, card: &Scorecard, exercise: &ExerciseScore, o
         page.text(0, PLAIN, &practice::summary(exercise));
     } else {
         page.text(0, BOLD, &view::exercise_headline(card, exercise));
-        breakdown::write(page, card, exercise);
+        if let Some(table) = breakdown::table(card, exercise) {
+            breakdown::write(page, &table);
+        }
     }
     if let Some(missing) = &exercise.missing_completion {
         page.text(2, WARNING, &tr!("completion-missing"));

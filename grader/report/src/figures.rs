@@ -68,8 +68,13 @@ impl Figures {
     }
 
     /// Returns the mean of the marks, unless there are none.
-    pub(crate) fn mean(&self) -> Option<Points> {
+    pub fn mean(&self) -> Option<Points> {
         view::mean(self.marks.iter().copied())
+    }
+
+    /// Returns whether a student counts with only the automatic part of their mark.
+    pub fn awaits_hand_marks(&self) -> bool {
+        self.awaiting > 0
     }
 
     /// Returns the median of the marks, unless there are none.

@@ -197,7 +197,7 @@ fn annotate(card: &Scorecard, exercise: &ExerciseScore, directory: &str) -> Vec<
         let location = capping.find_map(failures::place).map(Location::at);
         add(
             "warning",
-            &tr!("is-capped"),
+            &view::name_cap(exercise).unwrap_or_else(|| tr!("is-capped")),
             location.unwrap_or_default(),
             vec![cap],
         );

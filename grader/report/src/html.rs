@@ -13,7 +13,7 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 use super::failures::{self, Failure};
 use super::markup::prose;
 use super::next_step::{self, NextStep};
-use super::{Heading, Options, completion, escape, gates, overall, view};
+use super::{Heading, Options, completion, escape, gates, overall, typography, view};
 
 pub(crate) mod failure;
 mod lanes;
@@ -88,7 +88,7 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
             }
         }
     };
-    page.into_string() + "\n"
+    typography::bind_in_html(page.into_string()) + "\n"
 }
 
 /// Lists the students, assignment, upload and time that the report is about.
@@ -145,7 +145,8 @@ fn mark_class(card: &Scorecard, exercise: &ExerciseScore) -> &'static str {
 }
 
 /// Renders the table of exercises, each with its mark, its deductions and the first thing to fix.
-/// `sections` has each listed exercise with its failures, in the order in which to fix them.
+/// The table ends in the overall mark. `sections` has each listed exercise with its failures, in the
+/// order in which to fix them.
 fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
     html! {
         table.overview {
@@ -167,6 +168,7 @@ fn overview(card: &Scorecard, sections: &[Section<'_>]) -> Markup {
                     td { (first_fix(exercise, failures)) }
                 }
             }
+            (mark_table::render_total(card))
         }
         @for line in overall::missing(card).iter().chain(&overall::submitted_mean(card)).chain(&overall::forgeable_points_line(card)) { p.faint { (line) } }
     }

@@ -57,6 +57,7 @@ pub mod results;
 mod stages;
 pub mod term;
 mod terminal;
+mod typography;
 mod unwritten;
 mod values;
 mod view;

@@ -3,6 +3,7 @@
 use moulinette_model::locale::tr;
 use moulinette_score::scorecard::{ExerciseScore, RequirementScore, Scorecard};
 
+use super::breakdown::{self, Table};
 use super::escape::{fenced, markdown, markdown_prose};
 use super::failures::{self, Failure, Section};
 use super::{Heading, completion, gates, hand_marks, lints, overall, reason, view};
@@ -54,7 +55,8 @@ pub(crate) fn render(card: &Scorecard, heading: Option<&Heading>) -> String {
     text + &concept_section(card)
 }
 
-/// Renders a table with the mark and the passed checks of each listed exercise.
+/// Renders a table with the mark and the passed checks of each listed exercise. The table ends in
+/// the overall mark.
 fn exercise_table(card: &Scorecard) -> String {
     let mut table = format!(
         "| {} | {} | {} |\n| --- | ---: | ---: |\n",
@@ -66,13 +68,20 @@ fn exercise_table(card: &Scorecard) -> String {
     for exercise in view::listed(card) {
         let name = markdown(&view::name(exercise));
         let mut mark = view::mark(card, exercise);
-        if exercise.cap.is_some() && !exercise.is_cap_undecided() {
-            mark += &format!(" ({})", tr!("is-capped"));
+        if let Some(cap) = view::name_cap(exercise) {
+            mark += &format!(" ({cap})");
         }
         if exercise.provisional {
             mark += &format!(" ({})", tr!("provisional"));
         }
         table += &format!("| {name} | {mark} | {} |\n", view::state(exercise));
+    }
+
+    if let Some(Table { lines, result }) = breakdown::summarize(card) {
+        for line in lines {
+            table += &format!("| {} | {} | |\n", markdown(&line.label), line.value);
+        }
+        table += &format!("| **{}** | **{}** | |\n", result.label, result.value);
     }
     table
 }

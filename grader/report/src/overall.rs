@@ -7,6 +7,7 @@ use moulinette_model::exact::Exact;
 use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::points::Points;
 use moulinette_model::rounding::Direction;
+use moulinette_model::scale::Scale;
 use moulinette_score::scorecard::{ExerciseScore, Score, Scorecard, State, VoidedCheck};
 
 use super::{completion, crates, escape, gates, hand_marks, view};
@@ -140,29 +141,69 @@ fn describe_weights(card: &Scorecard) -> Option<String> {
     Some(tr!("weights-notice", weights = parts.join(", ")))
 }
 
-/// Says that the overall mark stops at the maximum, if bonuses lift the mean of the exercises higher.
-fn describe_bonus_limit(card: &Scorecard) -> Option<String> {
-    let mark = card.mark?;
+/// Returns the weighted mean of the exercises in percent, from which the overall mark starts.
+pub(crate) fn mean_of_exercises(card: &Scorecard) -> Exact {
     let exercises = card.exercises.iter();
-    let mean = Exact::mean(exercises.map(|it| (it.exact.clone(), it.weight)));
+    Exact::mean(exercises.map(|it| (it.exact.clone(), it.weight)))
+}
+
+/// Returns the overall mark before its adjustments, if there is a mark.
+pub(crate) fn unadjusted_mark(card: &Scorecard) -> Option<Points> {
+    let mark = card.mark?;
+    let mut adjustments = card.adjustments.iter();
+    let first = adjustments.find(|it| it.exercise.is_none());
+    Some(first.map_or(mark, |it| it.before))
+}
+
+/// Returns whether the overall mark stops at the maximum, although bonuses lift the mean of the
+/// exercises higher.
+pub(crate) fn is_bonus_limited(card: &Scorecard) -> bool {
+    let Some(unadjusted) = unadjusted_mark(card) else {
+        return false;
+    };
+    let mean = mean_of_exercises(card);
     if card.scale.mark(&mean) <= card.scale.maximum() {
-        return None;
+        return false;
     }
 
     // A scorecard does not store the course's limit, so compare the mean with its next step: the
     // late deduction, or else the rounding.
-    let is_limited = if let Some(late) = card.late_deduction {
-        late.before < card.scale.mark(&mean)
-    } else {
-        let mut adjustments = card.adjustments.iter();
-        let first = adjustments.find(|it| it.exercise.is_none());
-        let unadjusted = first.map_or(mark, |it| it.before);
-        let rounded = card.rounding.map(|it| it.apply(&mean, card.scale));
-        unadjusted < card.scale.mark(rounded.as_ref().unwrap_or(&mean))
-    };
+    if let Some(late) = card.late_deduction {
+        return late.before < card.scale.mark(&mean);
+    }
+    let rounded = card.rounding.map(|it| it.apply(&mean, card.scale));
+    unadjusted < card.scale.mark(rounded.as_ref().unwrap_or(&mean))
+}
 
-    let mean = card.scale.mark(&mean);
-    is_limited.then(|| tr!("bonus-limit", mean = mean, scale = card.scale))
+/// Says that the overall mark stops at the maximum, if it [does](is_bonus_limited).
+fn describe_bonus_limit(card: &Scorecard) -> Option<String> {
+    let mean = card.scale.mark(&mean_of_exercises(card));
+    is_bonus_limited(card).then(|| tr!("bonus-limit", mean = mean, scale = card.scale))
+}
+
+/// States the late rule that applied to `exercises`. The rule is stated once for each due date.
+pub(crate) fn describe_late_rules<'c>(
+    exercises: impl IntoIterator<Item = &'c ExerciseScore>,
+    scale: Scale,
+) -> Vec<String> {
+    let mut ids_by_rule: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+    for exercise in exercises {
+        let late = exercise.late.as_ref();
+        if let Some(rule) = late.and_then(|late| view::late_rule(late, scale)) {
+            let ids = ids_by_rule.entry(rule).or_default();
+            ids.push(exercise.id.as_str());
+        }
+    }
+    if ids_by_rule.len() == 1 {
+        return ids_by_rule.into_keys().collect();
+    }
+
+    let mut lines = Vec::new();
+    for (rule, ids) in ids_by_rule {
+        lines.push(tr!("labelled", label = ids.join(", "), text = rule));
+    }
+    lines.sort();
+    lines
 }
 
 /// Says what lateness has cost the overall mark, since the marks of the exercises do not show that.
@@ -189,12 +230,11 @@ pub(crate) fn describe_rounding(card: &Scorecard) -> Option<String> {
 
 /// Returns the notices that only say how the overall mark is computed from the exercises.
 pub(crate) fn footnotes(card: &Scorecard) -> Vec<String> {
-    let notes = [
-        describe_weights(card),
-        describe_bonus_limit(card),
-        describe_rounding(card),
-    ];
-    notes.into_iter().flatten().collect()
+    let mut notes = Vec::from_iter(describe_weights(card));
+    notes.extend(describe_bonus_limit(card));
+    notes.extend(describe_late_rules(&card.exercises, card.scale));
+    notes.extend(describe_rounding(card));
+    notes
 }
 
 /// Names the exercises that could not be graded, with one line per reason.
@@ -294,6 +334,7 @@ fn list_notices(
     lines.extend(describe_weights(card));
     lines.extend(describe_bonus_limit(card));
     lines.extend(describe_late_deduction(card));
+    lines.extend(describe_late_rules(&card.exercises, card.scale));
     lines.extend(describe_rounding(card));
     if !card.ignored.is_empty() {
         lines.push(ignored_folders(&card.ignored));

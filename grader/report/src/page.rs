@@ -3,7 +3,7 @@
 use anstyle::{AnsiColor, Style};
 use textwrap::core::display_width;
 
-use super::{Options, escape};
+use super::{Options, escape, typography};
 
 pub(crate) const PLAIN: Style = Style::new();
 pub(crate) const BOLD: Style = Style::new().bold();
@@ -165,16 +165,7 @@ pub(crate) fn wrap(text: &str, width: usize, indent: &str) -> Vec<String> {
 /// Wraps `text`, which is escaped, like [`wrap`]. The punctuation that French sets off with a space
 /// stays beside its word.
 pub(crate) fn wrap_prose(text: &str, width: usize, indent: &str) -> Vec<String> {
-    let mut bound = String::with_capacity(text.len());
-    for (index, word) in text.split(' ').enumerate() {
-        let sign = word.trim_end_matches([')', ',', '.']);
-        let is_bound = bound.ends_with('«') || matches!(sign, ":" | ";" | "?" | "!" | "%" | "»");
-        if index > 0 {
-            bound.push(if is_bound { FIXED_SPACE } else { ' ' });
-        }
-        bound += word;
-    }
-
+    let bound = typography::bind(text, FIXED_SPACE);
     let options = textwrap::Options::new(width)
         .subsequent_indent(indent)
         .word_splitter(textwrap::WordSplitter::NoHyphenation);

@@ -2,7 +2,7 @@
 
 use maud::{Markup, html};
 
-use crate::class::layout::{self, filter, sortable_heading, text};
+use crate::class::layout::{self, filter, frame, sortable_heading, text};
 use crate::escape;
 use crate::markup::prose;
 use moulinette_model::locale::{decimal, tr};
@@ -33,6 +33,10 @@ pub struct Assignment {
     pub folder: Option<String>,
     /// The weight in the total.
     pub weight: Weight,
+    /// The mean that the class page shows, on the term's scale, if a student has a mark.
+    pub mean: Option<Points>,
+    /// Whether the mean has only the automatic part of some marks.
+    pub awaits_hand_marks: bool,
 }
 
 /// A row of the page.
@@ -76,7 +80,7 @@ impl TermPage {
             section {
                 h2 { (tr!("term-marks", scale = self.scale)) }
                 (self.render_marks())
-                p.footnote { (tr!("term-help")) }
+                p.footnote { (tr!("term-help")) " " (tr!("term-mean-help")) }
             }
             @if !without_total.is_empty() {
                 section #reasons {
@@ -89,14 +93,8 @@ impl TermPage {
     }
 
     fn render_marks(&self) -> Markup {
-        html! {
-            nav {
-                @for assignment in &self.assignments {
-                    @if let Some(url) = assignment.locate("index.html") { a href=(url) { (text(&assignment.name)) } }
-                }
-            }
-            (filter("heat-map", self.students.len()))
-            div.scroll { table id="heat-map" {
+        let table = html! {
+            table id="heat-map" {
                 thead { tr {
                     (sortable_heading(&tr!("class-student")))
                     (sortable_heading(&tr!("term-total")))
@@ -110,7 +108,34 @@ impl TermPage {
                     }
                 } }
                 tbody { @for student in &self.students { (self.render_row(student)) } }
-            } }
+                tfoot { (self.render_means()) }
+            }
+        };
+
+        html! {
+            nav {
+                @for assignment in &self.assignments {
+                    @if let Some(url) = assignment.locate("index.html") { a href=(url) { (text(&assignment.name)) } }
+                }
+            }
+            (filter("heat-map", self.students.len()))
+            (frame(self.students.len(), &table))
+        }
+    }
+
+    /// Renders the row with the mean of each class, which links to that class.
+    fn render_means(&self) -> Markup {
+        html! {
+            tr {
+                th scope="row" { (tr!("term-class-mean")) }
+                td {}
+                @for assignment in &self.assignments {
+                    td { @if let Some(mean) = assignment.mean {
+                        a href=[assignment.locate("index.html")] { (decimal(mean.number())) }
+                        @if assignment.awaits_hand_marks { small { (tr!("term-automatic-part")) } }
+                    } }
+                }
+            }
         }
     }
 

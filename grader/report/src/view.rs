@@ -25,6 +25,7 @@ pub use check::{
     failure, hint, invariant, likely_hints, needs_diff, requirement, section_heading, step, steps,
     subject,
 };
+pub(crate) use deductions::late_rule;
 pub use deductions::{
     cap, compile_error, compiler_note, costs_points, deductions, describe_due_date, finding,
     findings, lateness, lost_points, penalty_cause,
@@ -147,12 +148,21 @@ pub(crate) fn exercise_headline(card: &Scorecard, exercise: &ExerciseScore) -> S
 /// Returns a few words that tell the cap beside the mark of `exercise`, if the cap is certain
 /// and no deduction follows the cap.
 pub(crate) fn cap_remark(exercise: &ExerciseScore) -> Option<String> {
-    let cap = exercise.cap.as_ref()?;
+    let cap = exercise.cap.as_ref().filter(|_| exercise.is_capped())?;
     if exercise.provisional || !deductions(exercise).is_empty() {
         return None;
     }
 
     Some(tr!("before-cap", mark = decimal(cap.uncapped.number())))
+}
+
+/// Returns a few words that name the cap of `exercise`, if it has one that is certain.
+pub(crate) fn name_cap(exercise: &ExerciseScore) -> Option<String> {
+    let cap = exercise.cap.as_ref()?;
+    if exercise.state != State::Graded {
+        return Some(tr!("cap-unchecked-summary", limit = cap.limit));
+    }
+    exercise.is_capped().then(|| tr!("is-capped"))
 }
 
 /// Returns whether there is more to report about an exercise than its [`summary`].
@@ -273,11 +283,18 @@ pub(crate) fn mark(card: &Scorecard, exercise: &ExerciseScore) -> String {
 /// Formats the mark of an exercise like [`mark`], but writes a range with a dash, to fit a narrow
 /// column.
 pub(crate) fn short_mark(card: &Scorecard, exercise: &ExerciseScore) -> String {
-    match card.marks_of(exercise) {
-        (low, Some(high)) if high > low => {
-            format!("{}–{}", decimal(low.number()), decimal(high.number()))
-        }
-        _ => mark(card, exercise),
+    match exercise.state {
+        State::Unfinished => mark(card, exercise),
+        _ => short_range(card.marks_of(exercise)),
+    }
+}
+
+/// Formats a mark like [`range`], but with a dash.
+pub(crate) fn short_range((mark, at_most): (Points, Option<Points>)) -> String {
+    let first = decimal(mark.number());
+    match at_most.filter(|at_most| *at_most > mark) {
+        Some(at_most) => format!("{first}–{}", decimal(at_most.number())),
+        None => first,
     }
 }
 

@@ -3,7 +3,7 @@
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Span, Timestamp, Unit};
 
-use crate::scorecard::{ExerciseScore, Lateness};
+use crate::scorecard::{ExerciseScore, LateRule, Lateness};
 use moulinette_model::exact::Exact;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::rules::{CourseRules, DeductFrom, LatePolicy};
@@ -33,12 +33,14 @@ pub(crate) fn assess(
         Some(name) => Some(name.to_owned()),
     };
 
+    let describe_rule = || LateRule::new(&rules.late, find_end_of_period(rules, due));
     Some(Lateness {
         due: due.to_string(),
         days,
         time_zone,
         kept_percent: kept_fraction.times(&Exact::hundred()).round().number(),
         lost: before.saturating_sub(after),
+        rule: costs_points(&rules.late).then(describe_rule),
     })
 }
 

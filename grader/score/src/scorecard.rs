@@ -44,7 +44,7 @@ mod timing;
 mod translation;
 
 pub(crate) use critical::triggers_cap;
-pub use lateness::{LateDeduction, Lateness};
+pub use lateness::{LateDeduction, LateRule, Lateness};
 pub(crate) use redaction::Visibility;
 pub use requirements::{InvariantScore, RequirementScore};
 pub use timing::{CheckTiming, ExerciseTiming, Timing};

@@ -35,8 +35,6 @@ const MAX_PATH_DEPTH: usize = 32;
 const MAX_HEADER_BYTES: u64 = 1 << 20;
 /// The memory that a decompressor may ask for, in KiB. `xz -9` needs 65 MiB.
 const MAX_MEMORY_KIB: u32 = 300 << 10;
-/// Maximum length of the reason in [`ArchiveError::Damaged`], in characters.
-const MAX_REASON_CHARS: usize = 100;
 
 /// A failure to extract an archive. Only [`ArchiveError::Host`] is not the uploader's fault.
 #[derive(Debug, thiserror::Error)]
@@ -47,9 +45,10 @@ pub enum ArchiveError {
     /// The content is in a known format that is not supported, such as `rar`.
     #[error("{}", self.describe())]
     OtherFormat(&'static str),
-    /// The archive is truncated, corrupt or encrypted.
+    /// The archive is truncated, corrupt or encrypted. The reader's own reason is not kept, because
+    /// it is in English and does not change the remedy.
     #[error("{}", self.describe())]
-    Damaged(String),
+    Damaged,
     /// The archive exceeds a size limit of the [`Budget`].
     #[error("{}", self.describe())]
     TooLarge {
@@ -68,7 +67,7 @@ impl ArchiveError {
     pub fn describe(&self) -> Message {
         match self {
             Self::Unsupported => msg!("archive-unsupported"),
-            Self::Damaged(reason) => msg!("archive-damaged", reason = reason.as_str()),
+            Self::Damaged => msg!("archive-damaged"),
             Self::OtherFormat(format) => msg!("archive-other-format", format = *format),
             Self::TooLarge { limit, file } => limit.describe_excess(file),
             Self::Host(error) => Message::from(error.to_string()),
@@ -123,7 +122,7 @@ pub fn extract_selection(
             // Old tar files have no magic number, so only a failure shows other contents.
             let may_be_other = format::may_be_gzip_without_tar(start);
             match extractor.extract_tar(&mut MultiGzDecoder::new(reader)) {
-                Err(ArchiveError::Damaged(_)) if may_be_other => {
+                Err(ArchiveError::Damaged) if may_be_other => {
                     return Err(ArchiveError::Unsupported);
                 }
                 result => result?,
@@ -243,7 +242,7 @@ impl<'a> Extractor<'a> {
             // If some of the allowance is left, the stream ended before the declared size.
             let is_truncated = kind.is_file() && allowance.get() > 0;
             if is_truncated {
-                return Err(damaged("unexpected end of file"));
+                return Err(ArchiveError::Damaged);
             }
 
             allowance.set(MAX_HEADER_BYTES);
@@ -450,13 +449,29 @@ pub fn damaged(error: impl Into<Box<dyn Error>>) -> ArchiveError {
         next_cause = cause.source();
     }
 
-    let reason = error.to_string().chars().take(MAX_REASON_CHARS).collect();
-    ArchiveError::Damaged(reason)
+    ArchiveError::Damaged
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_cut_zip_is_described_in_french_alone() {
+        use moulinette_model::locale::{self, Language};
+
+        let root = tempfile::tempdir().unwrap();
+        let archive = root.path().join("work.zip");
+        fs::write(&archive, b"PK\x03\x04 and no more").unwrap();
+
+        let error = extract(&archive, root.path(), &mut Budget::default()).unwrap_err();
+
+        let translate = || locale::translate_stored(&error.describe());
+        assert_eq!(
+            locale::with(Language::French, translate),
+            "l'archive est endommagée ou chiffrée ; créez-la de nouveau, sans mot de passe"
+        );
+    }
 
     #[test]
     fn a_module_named_target_is_extracted_outside_src() {

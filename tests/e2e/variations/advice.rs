@@ -362,6 +362,14 @@ fn pasted_advice_works_for_a_student_and_a_class() {
             .contains("Mean (automatic part)")
     );
 
+    // The files of a class are read from any folder.
+    let dir = shell.0.path().join("week 9").canonicalize().unwrap();
+    for file in ["week 9/index.html", "week 9/grades.csv"] {
+        let text = shell.read(file);
+        assert!(text.contains(&format!("moulinette mark '{}'", dir.display())));
+        assert!(!text.contains(" 'week 9'"), "{text}");
+    }
+
     Marker::open(&shell.0.path().join("week 9")).give("Ada_s_work", 6.0, 10);
     let rescored = shell.paste(&class, "rescore").expect(0);
     assert!(rescored.stdout.contains("mean 90.0"), "{}", rescored.stdout);

@@ -55,8 +55,10 @@ impl Notice {
         let Some(page) = storage::read(&dir.join(PAGE))? else {
             return Ok(());
         };
-        let text = locale::with(class.state.language, || translate_stored(&self.text));
-        let page = layout::with_notice(&String::from_utf8_lossy(&page), &text);
+        let page = locale::with(class.state.language, || {
+            let text = translate_stored(&self.text);
+            layout::with_notice(&String::from_utf8_lossy(&page), &text)
+        });
 
         let state = Ledger::read(dir).state;
         let planned = BTreeSet::from([PAGE.to_owned()]);

@@ -450,3 +450,20 @@ fn waiting_points_hold_back_the_mark_for_an_exercise_that_is_missing_now() {
     site.accept("unread");
     assert_eq!(site.rescore()[0], "ada 0.00");
 }
+
+#[test]
+fn a_student_with_a_question_who_awaits_hand_marks_is_shown_as_both() {
+    let mut site = Site::new();
+    site.roster = Some("id,submitted_at\nada,2024-01-01 12:00\ncy,2024-01-01 12:00\n");
+    site.run(&[("ada", CODE), ("cy", CODE)], true).unwrap();
+
+    // The roster gives Ada a later time, but the download has no work from then.
+    site.roster = Some("id,submitted_at\nada,2024-01-05 12:00\ncy,2024-01-01 12:00\n");
+    site.run(&[("cy", CODE)], true).unwrap();
+
+    let page = site.attention();
+    let (marks, _) = page.split_once("<section id=\"attention\"").unwrap();
+    for cell in [">held, awaiting hand marks<", ">awaiting hand marks<"] {
+        assert_eq!(marks.matches(cell).count(), 1, "{cell}: {page}");
+    }
+}

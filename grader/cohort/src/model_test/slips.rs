@@ -10,6 +10,7 @@ use super::Dice;
 mod decisions;
 mod edits;
 mod histories;
+mod pages;
 pub(super) mod questions;
 mod rosters;
 pub(crate) mod runs;

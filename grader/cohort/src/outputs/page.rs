@@ -4,20 +4,25 @@ use std::collections::BTreeSet;
 use std::io;
 use std::path::Path;
 
+use jiff::Timestamp;
 use maud::html;
 
+use crate::class::term_folder;
 use crate::disk::ledger::Writer;
 use crate::scoring::entry::Scorer;
 use crate::{Attempt, Class, ClassState, RemarkKind, RemarkList, Row, Status};
+use moulinette_course::catalog::Catalog;
 use moulinette_model::locale::{self, tr, translate_stored};
-use moulinette_model::{advise, command_line, dates};
-use moulinette_report::class::{self, ClassPage, Results, layout};
+use moulinette_model::{advise, command_line, dates, deadlines};
+use moulinette_report::class::{self, ClassPage, Results, Unmarked, layout};
 use moulinette_report::markup::prose;
 
 /// The folder of the similarity report, relative to the class directory.
 pub const SIMILARITY_FOLDER: &str = "similarity";
 /// The front page of the similarity report, relative to its folder.
 pub(crate) const SIMILARITY_PAGE: &str = "index.html";
+/// The page of a term, relative to one of its classes.
+const TERM_PAGE: &str = "../index.html";
 
 /// Adds one student to the class's HTML page. `results` come from the student's scorecard.
 pub(crate) fn add(
@@ -33,12 +38,11 @@ pub(crate) fn add(
         name: student.name_or_id().to_owned(),
         report: student.report_path(),
         note: locale::with(language, || translate_stored(&row.reason)),
-        is_excused: row.status == Status::Excused,
+        unmarked: explain_lack_of_mark(row),
         is_unmatched: student.is_unmatched_author,
         team: student.team.clone(),
         days_late: row.days_late,
         mark_at_most: row.mark_at_most,
-        held_mark: row.held_mark,
         attempts: student
             .attempts
             .iter()
@@ -48,6 +52,23 @@ pub(crate) fn add(
     };
     page.add(listed, results);
     page.figures.add(row.standing());
+}
+
+/// Returns the reason why `row` has no mark, if it has none.
+fn explain_lack_of_mark(row: &Row<'_>) -> Option<Unmarked> {
+    let has_question = !row.answers.is_empty();
+    let has_zero = row.zero_after.is_some_and(|time| Timestamp::now() > time);
+
+    Some(match row.status {
+        Status::Graded | Status::Provisional | Status::Empty => return None,
+        Status::Held => Unmarked::Held(row.held_mark),
+        Status::Awaiting if has_question => Unmarked::HeldAndAwaiting,
+        Status::Awaiting => Unmarked::Awaiting,
+        Status::Excused => Unmarked::Excused,
+        Status::Absent if has_zero => Unmarked::AbsentWithZero,
+        Status::Absent => Unmarked::Absent,
+        Status::Pending | Status::Failed | Status::Conflict => Unmarked::Ungraded,
+    })
 }
 
 /// Returns `attempt` as the page shows it, with its time in the course's zone.
@@ -67,6 +88,7 @@ fn list_attempt(scorer: &Scorer<'_>, attempt: &Attempt) -> class::Attempt {
 /// a placeholder if there is no such report yet.
 pub(crate) fn render(
     class: &Class,
+    catalog: &Catalog,
     mut page: ClassPage,
     attention: &RemarkList<'_>,
 ) -> io::Result<String> {
@@ -79,6 +101,11 @@ pub(crate) fn render(
 
         page.attention = list_attention(attention);
         page.assignment = name_assignment(&class.state);
+
+        let exercises = Vec::from_iter(catalog.packages.keys());
+        page.deadlines = deadlines::describe(&catalog.rules, &exercises);
+        page.mark_command = advise!("mark {}", class.absolute_dir().display()).to_string();
+        page.term = term_folder::find_around(&class.dir).map(|_| TERM_PAGE.to_owned());
         Ok(page.render(&similarity))
     })
 }

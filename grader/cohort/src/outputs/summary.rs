@@ -78,11 +78,7 @@ impl<'a> Summaries<'a> {
             inputs: Inputs::new(scorer),
             memos: Memos::new(dir, "students"),
             catalog: None,
-            advice: format!(
-                "{} in {}",
-                advise!("rescore {}", dir.display()),
-                absolute_dir.display()
-            ),
+            advice: advise!("rescore {}", absolute_dir.display()).to_string(),
         }
     }
 

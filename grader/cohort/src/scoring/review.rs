@@ -362,7 +362,7 @@ fn review_signatures(exercise: &ExerciseScore) -> Option<Remark> {
 fn review_withholding(class: &Class, card: &Scorecard) -> Option<Remark> {
     let students_card = card.before_due.as_ref()?;
     let time = students_card.withheld_until.as_ref()?;
-    let command = advise!("rescore {} --apply", class.dir.display());
+    let command = advise!("rescore {} --apply", class.absolute_dir().display());
     let text = msg!(
         "remark-withheld",
         command = command.to_string(),

@@ -10,7 +10,7 @@ use super::copydetect::{MAX_PAIRS, Side};
 use super::corpus::{Author, Corpus};
 use moulinette_model::dates;
 use moulinette_model::locale::tr;
-use moulinette_report::class::layout::{document, filter, share, sortable_heading, text};
+use moulinette_report::class::layout::{document, filter, frame, share, sortable_heading, text};
 
 /// The most authors that are named for each of two similar solutions.
 const MAX_NAMES: usize = 3;
@@ -66,28 +66,28 @@ fn identical(results: &[Compared]) -> Markup {
         return html! { p { (tr!("similarity-no-identical")) } };
     }
 
-    html! {
-        div.scroll.short {
-            table id="identical" {
-                thead { tr {
-                    (sortable_heading(&tr!("column-exercise")))
-                    (sortable_heading(&tr!("similarity-copies")))
-                    (sortable_heading(&tr!("similarity-authors")))
-                } }
-                tbody {
-                    @for result in results {
-                        @for authors in result.identical() {
-                            tr {
-                                td { (result.corpus.exercise) }
-                                td data-value=(authors.len()) { (authors.len()) }
-                                td { (names(authors, ALL)) }
-                            }
+    let table = html! {
+        table id="identical" {
+            thead { tr {
+                (sortable_heading(&tr!("column-exercise")))
+                (sortable_heading(&tr!("similarity-copies")))
+                (sortable_heading(&tr!("similarity-authors")))
+            } }
+            tbody {
+                @for result in results {
+                    @for authors in result.identical() {
+                        tr {
+                            td { (result.corpus.exercise) }
+                            td data-value=(authors.len()) { (authors.len()) }
+                            td { (names(authors, ALL)) }
                         }
                     }
                 }
             }
         }
-    }
+    };
+    let rows = results.iter().map(|result| result.identical().len()).sum();
+    frame(rows, &table)
 }
 
 /// A pair of similar solutions, in the ranking that covers all exercises.
@@ -118,33 +118,34 @@ fn ranking(results: &[Compared]) -> Markup {
     }
     pairs.sort_by(|a, b| b.similarity.total_cmp(&a.similarity));
 
-    html! {
-        (filter("pairs", pairs.len()))
-        div.scroll {
-            table id="pairs" {
-                thead {
-                    tr {
-                        (sortable_heading(&tr!("similarity-title")))
-                        (sortable_heading(&tr!("column-exercise")))
-                        (sortable_heading(&tr!("similarity-first")))
-                        (sortable_heading(&tr!("similarity-second")))
-                        th { (tr!("class-code")) }
-                    }
+    let table = html! {
+        table id="pairs" {
+            thead {
+                tr {
+                    (sortable_heading(&tr!("similarity-title")))
+                    (sortable_heading(&tr!("column-exercise")))
+                    (sortable_heading(&tr!("similarity-first")))
+                    (sortable_heading(&tr!("similarity-second")))
+                    th { (tr!("class-code")) }
                 }
-                tbody {
-                    @for pair in pairs {
-                        tr {
-                            (share("", pair.similarity, ""))
-                            td { (pair.corpus.exercise) }
-                            @for side in pair.sides {
-                                td { (names(&pair.corpus.authors[side.document], MAX_NAMES)) }
-                            }
-                            td { a href=(pair.file) { (tr!("similarity-passages")) } }
+            }
+            tbody {
+                @for pair in &pairs {
+                    tr {
+                        (share("", pair.similarity, ""))
+                        td { (pair.corpus.exercise) }
+                        @for side in pair.sides {
+                            td { (names(&pair.corpus.authors[side.document], MAX_NAMES)) }
                         }
+                        td { a href=(pair.file) { (tr!("similarity-passages")) } }
                     }
                 }
             }
         }
+    };
+    html! {
+        (filter("pairs", pairs.len()))
+        (frame(pairs.len(), &table))
     }
 }
 

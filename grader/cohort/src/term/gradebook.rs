@@ -33,7 +33,7 @@ pub(super) struct Column {
     pub(super) notice: Option<Message>,
     /// Whether the class was graded for an assignment.
     has_assignment: bool,
-    standings: Standings,
+    pub(super) standings: Standings,
 }
 
 /// A student of the term.

@@ -107,10 +107,13 @@ fn to_csv(sheet: &Sheet) -> io::Result<Vec<u8>> {
 fn fill_page(term: &Term, gradebook: &Gradebook, now: Timestamp) -> page::TermPage {
     let mut assignments = Vec::new();
     for column in &gradebook.columns {
+        let mean = column.standings.mean.as_ref();
         assignments.push(page::Assignment {
             name: column.name.clone(),
             folder: column.folder.clone(),
             weight: column.weight,
+            mean: mean.map(|it| term.scale.mark(&it.percent)),
+            awaits_hand_marks: mean.is_some_and(|it| it.awaits_hand_marks),
         });
     }
 

@@ -7,10 +7,11 @@ use jiff::Timestamp;
 use crate::class::collected::Period;
 use crate::outputs::summary::Summaries;
 use crate::scoring::entry::Scorer;
-use crate::{Class, CohortError, Materials, RemarkKind, Status, Student, StudentId};
+use crate::{Class, CohortError, Materials, RemarkKind, Row, Status, Student, StudentId};
 use moulinette_model::exact::Exact;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
+use moulinette_report::figures::Figures;
 use moulinette_score::late;
 
 /// The part that one assignment has in one student's total.
@@ -33,6 +34,15 @@ pub(super) struct Standings {
     pub(super) students: Vec<(Student, Standing)>,
     /// The standing of a student whom the class does not have.
     pub(super) of_others: Standing,
+    /// The mean that the class page shows, if a student has a mark.
+    pub(super) mean: Option<Mean>,
+}
+
+/// The mean mark of a class.
+pub(super) struct Mean {
+    pub(super) percent: Exact,
+    /// Whether some students count with only the automatic part of their marks.
+    pub(super) awaits_hand_marks: bool,
 }
 
 impl Standings {
@@ -41,6 +51,7 @@ impl Standings {
         Self {
             students: Vec::new(),
             of_others: Standing::Open(Status::Pending, reason),
+            mean: None,
         }
     }
 
@@ -80,6 +91,7 @@ impl Standings {
         Ok(Self {
             students,
             of_others,
+            mean: reader.find_mean()?,
         })
     }
 }
@@ -98,6 +110,32 @@ impl Reader<'_> {
         let catalog = self.scorer.catalog;
         let due = student.last_due_date(catalog);
         due.is_some_and(|due| late::count_days(&catalog.rules, due, self.now) == 0)
+    }
+
+    /// Returns the mean of the class, unless nobody has a mark.
+    fn find_mean(&self) -> Result<Option<Mean>, CohortError> {
+        let state = &self.scorer.class.state;
+        let rules = &self.scorer.catalog.rules;
+
+        let mut figures = Figures::default();
+        for student in &state.students {
+            let Some(outcome) = state.marks.get(&student.id) else {
+                continue;
+            };
+
+            // The class does not record an automatic part.
+            let row = match outcome.status {
+                Status::Awaiting => self.summaries.read_or_score(student)?.row.attach(student),
+                status if status.has_mark() => Row::recorded(student, outcome, rules),
+                _ => continue,
+            };
+            figures.add(row.standing());
+        }
+
+        Ok(figures.mean().map(|mean| Mean {
+            percent: rules.scale.percent(mean),
+            awaits_hand_marks: figures.awaits_hand_marks(),
+        }))
     }
 
     fn judge(&self, student: &Student) -> Result<Standing, CohortError> {

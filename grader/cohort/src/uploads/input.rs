@@ -95,7 +95,7 @@ pub(crate) type Loaded = (Found, Result<Submission, UploadError>);
 #[derive(Debug)]
 pub(crate) enum UploadError {
     NoFiles,
-    Damaged(String),
+    Damaged,
     /// The archive is too large, or in a format that is not supported.
     Closed(Message),
     Io(io::Error),
@@ -111,7 +111,7 @@ impl UploadError {
     pub(crate) fn describe(&self) -> Message {
         match self {
             Self::NoFiles => msg!("remark-no-files"),
-            Self::Damaged(reason) => msg!("remark-damaged-download", reason = reason.as_str()),
+            Self::Damaged => msg!("remark-damaged-download"),
             Self::Closed(reason) => msg!("remark-closed-archive", reason = reason.clone()),
             Self::Io(source) => msg!("remark-unreadable-upload", reason = source.to_string()),
             Self::Read { path, source } => msg!(
@@ -128,7 +128,7 @@ impl From<ArchiveError> for UploadError {
     fn from(error: ArchiveError) -> Self {
         match error {
             ArchiveError::Host(source) => Self::Io(source),
-            ArchiveError::Damaged(reason) => Self::Damaged(reason),
+            ArchiveError::Damaged => Self::Damaged,
             other => Self::Closed(other.describe()),
         }
     }

@@ -2,7 +2,7 @@
 
 use maud::{Markup, html};
 
-use super::ClassPage;
+use super::{ClassPage, Unmarked};
 use moulinette_model::locale::{decimal, tr};
 use moulinette_model::points::Points;
 
@@ -32,6 +32,7 @@ pub(super) fn render(page: &ClassPage) -> Markup {
         figures.extend(average.map(|it| (label, decimal(it.number()))));
     }
 
+    let zeros = page.count(|row| row.student.unmarked == Some(Unmarked::AbsentWithZero));
     let counts = [
         (tr!("class-students"), class.students()),
         (tr!("class-passed"), class.passed),
@@ -39,7 +40,8 @@ pub(super) fn render(page: &ClassPage) -> Markup {
         (tr!("class-undecided"), class.undecided),
         (tr!("class-awaiting"), awaiting),
         (tr!("class-excused"), class.excused),
-        (tr!("class-no-mark"), class.unmarked),
+        (tr!("class-absent-with-zero"), zeros),
+        (tr!("class-no-mark"), class.unmarked.saturating_sub(zeros)),
         (tr!("class-unmatched"), class.unmatched),
     ];
     for (label, count) in counts {

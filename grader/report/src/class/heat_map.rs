@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use maud::{Markup, html};
 
-use super::layout::{filter, sortable_heading};
-use super::{Cell, ClassPage, Row};
+use super::layout::{filter, frame, percentage, sortable_heading};
+use super::{Cell, ClassPage, Row, Unmarked};
 use crate::{escape, view};
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::{decimal, tr};
@@ -32,30 +32,52 @@ pub(super) fn render(page: &ClassPage) -> Markup {
     let has_late_work = page.count(|row| row.student.days_late > 0) > 0;
     let shared_names = find_shared_names(page);
 
+    let table = html! {
+        table id="heat-map" {
+            thead { tr {
+                (sortable_heading(&tr!("class-student")))
+                (sortable_heading(&tr!("column-mark")))
+                @if has_late_work { (sortable_heading(&tr!("class-days-late"))) }
+                @for (id, stats) in &page.exercises { th title=(stats.title) { button { (id) } } }
+            } }
+            tbody { @for row in &page.rows { (student(page, row, &shared_names, has_late_work)) } }
+            (footer(page, has_late_work))
+        }
+    };
     html! {
         (filter("heat-map", page.rows.len()))
-        div.scroll {
-            table id="heat-map" {
-                thead { tr {
-                    (sortable_heading(&tr!("class-student")))
-                    (sortable_heading(&tr!("column-mark")))
-                    @if has_late_work { (sortable_heading(&tr!("class-days-late"))) }
-                    @for (id, stats) in &page.exercises { th title=(stats.title) { button { (id) } } }
-                } }
-                tbody { @for row in &page.rows { (student(page, row, &shared_names, has_late_work)) } }
-                tfoot { tr {
-                    th { (tr!("class-submitted-mean")) }
-                    td {}
-                    @if has_late_work { td {} }
-                    @for id in page.exercises.keys() {
-                        td { @if let Some(mean) = mean(page, id) { (decimal(mean.number())) } }
-                    }
-                } }
-            }
-        }
+        (frame(page.rows.len(), &table))
         p.footnote {
             @if let Some(note) = &page.rounding_note { (note) ". " }
             (tr!("class-table-help")) " " (key(page))
+        }
+    }
+}
+
+/// Renders the mean of each exercise and, if anybody is capped, the share of capped work.
+fn footer(page: &ClassPage, has_days_late: bool) -> Markup {
+    let capped = page.count_capped(None);
+    html! {
+        tfoot {
+            tr {
+                th { (tr!("class-submitted-mean")) }
+                td {}
+                @if has_days_late { td {} }
+                @for id in page.exercises.keys() {
+                    td { @if let Some(mean) = mean(page, id) { (decimal(mean.number())) } }
+                }
+            }
+            @if capped.count > 0 {
+                tr {
+                    th { (tr!("class-capped-row")) }
+                    td { (percentage(capped.value())) }
+                    @if has_days_late { td {} }
+                    @for id in page.exercises.keys() {
+                        @let capped = page.count_capped(Some(id));
+                        td { @if capped.total > 0 { (percentage(capped.value())) } }
+                    }
+                }
+            }
         }
     }
 }
@@ -114,26 +136,34 @@ fn student(
                 @if has_namesake { " " span.faint { (row.student.id) } }
                 @if let Some(remarks) = remarks(row) { " " small { (remarks) } }
             }
-            @if let Some(mark) = row.mark {
-                // A failing mark is highlighted, unless it is provisional and may still pass.
-                td.bad[!row.passed && !row.is_undecided] data-signs=[signs(row, None)] data-value=(mark) {
-                    (decimal(mark.number()))
-                    @if let Some(bound) = row.student.mark_at_most { "–" (decimal(bound.number())) (PROVISIONAL) }
-                }
-            } @else if let Some(mark) = row.student.held_mark {
-                td.warning data-value="" title=(escape::line(&row.student.note)) {
-                    a href="#attention" { (tr!("class-cell-held", mark = decimal(mark.number()))) }
-                }
-            } @else {
-                td.faint data-value="" title=(escape::line(&row.student.note)) {
-                    @if row.is_awaiting { (tr!("class-cell-awaiting")) }
-                    @else if row.student.is_excused { (tr!("class-cell-excused")) }
-                    @else { (tr!("class-cell-no-mark")) }
-                }
-            }
+            (overall_cell(row))
             @if has_days_late { td.warning data-value=(days_late) { @if days_late > 0 { (days_late) } } }
             @for id in page.exercises.keys() { (cell(row, id, page.scale)) }
         }
+    }
+}
+
+/// Renders the cell with a student's overall mark, or with the reason why there is none.
+fn overall_cell(row: &Row) -> Markup {
+    if let Some(mark) = row.mark {
+        return html! {
+            // A failing mark is highlighted, unless it is provisional and may still pass.
+            td.bad[!row.passed && !row.is_undecided] data-signs=[signs(row, None)] data-value=(mark) {
+                (decimal(mark.number()))
+                @if let Some(bound) = row.student.mark_at_most { "–" (decimal(bound.number())) (PROVISIONAL) }
+            }
+        };
+    }
+
+    let note = escape::line(&row.student.note);
+    match row.student.unmarked.unwrap_or(Unmarked::Ungraded) {
+        Unmarked::AbsentWithZero => html! {
+            td.bad data-value=(Points::ZERO) title=(note) { (decimal(0.0)) }
+        },
+        reason @ (Unmarked::Held(_) | Unmarked::HeldAndAwaiting) => html! {
+            td.warning data-value="" title=(note) { a href="#attention" { (reason.describe()) } }
+        },
+        reason => html! { td.faint data-value="" title=(note) { (reason.describe()) } },
     }
 }
 
@@ -143,8 +173,10 @@ fn remarks(row: &Row) -> Option<String> {
     if row.student.is_unmatched {
         remarks.push(tr!("class-row-unmatched"));
     }
-    if row.student.is_excused {
-        remarks.push(escape::line(&row.student.note));
+    match row.student.unmarked {
+        Some(Unmarked::Excused) => remarks.push(escape::line(&row.student.note)),
+        Some(reason @ Unmarked::AbsentWithZero) => remarks.push(reason.describe()),
+        _ => {}
     }
     if row.is_capped() {
         remarks.push(tr!("is-capped"));
@@ -200,9 +232,8 @@ fn cell(row: &Row, id: &ExerciseId, scale: Scale) -> Markup {
 }
 
 fn mean(page: &ClassPage, id: &ExerciseId) -> Option<Points> {
-    let students = page.rows.iter().filter(|row| !row.student.is_unmatched);
-    let cells = students.filter_map(|row| row.cells.get(id));
-    let graded = cells.filter(|cell| !matches!(cell.state, State::Missing | State::Unfinished));
+    let cells = page.counted_rows().filter_map(|row| row.cells.get(id));
+    let graded = cells.filter(|cell| cell.has_work());
     view::mean(graded.map(|cell| cell.mark))
 }
 

@@ -2,13 +2,15 @@
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
-use crate::escape;
+use crate::{escape, typography};
 use moulinette_model::locale::{self, tr};
 
 const STYLE: &str = concat!(include_str!("../page.css"), include_str!("page.css"));
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'";
 /// The number of rows above which a table gets a search box.
 const MAX_UNFILTERED_ROWS: usize = 12;
+/// The number of rows above which a table scrolls within the page.
+const MAX_UNSCROLLED_ROWS: usize = 40;
 
 /// Wraps `body` in a complete HTML page that loads no other file.
 pub fn document(title: &str, body: &Markup) -> String {
@@ -30,7 +32,7 @@ pub fn document(title: &str, body: &Markup) -> String {
             }
         }
     };
-    page.into_string() + "\n"
+    typography::bind_in_html(page.into_string()) + "\n"
 }
 
 /// Returns `page`, which [`document`] has made, with `text` as the only notice below its heading.
@@ -43,7 +45,8 @@ pub fn with_notice(page: &str, text: &str) -> String {
     }
 
     let notice = html! { p class="warning" id="notice" { (crate::markup::prose(text)) } };
-    format!("{head}</h1>{}{body}", notice.into_string())
+    let notice = typography::bind_in_html(notice.into_string());
+    format!("{head}</h1>{notice}{body}")
 }
 
 /// Returns a search box for the table with the ID `table`, unless the table has few `rows`.
@@ -56,6 +59,16 @@ pub fn filter(table: &str, rows: usize) -> Markup {
     }
 }
 
+/// Frames a `table` with this number of `rows`. A long table scrolls, and says so, because a browser
+/// may show no scroll bar.
+pub fn frame(rows: usize, table: &Markup) -> Markup {
+    let is_long = rows > MAX_UNSCROLLED_ROWS;
+    html! {
+        div.scroll.whole[!is_long] { (table) }
+        @if is_long { p.footnote.more-rows { (tr!("class-long-table", count = rows)) } }
+    }
+}
+
 /// Returns the heading of a sortable column. Cells sort by their numeric `data-value` attribute, or
 /// else by their text.
 pub fn sortable_heading(title: &str) -> Markup {
@@ -65,14 +78,18 @@ pub fn sortable_heading(title: &str) -> Markup {
 /// Returns a cell that shows a share from 0 to 1 as a percentage and a bar, with `remark`. A phone
 /// shows the column's `title` in the cell.
 pub fn share(title: &str, value: f64, remark: &str) -> Markup {
-    let percent = format!("{:.0}", value * 100.0);
     html! {
         td.share data-label=(title) data-value=(format!("{value:.4}")) {
-            (tr!("class-percent", value = percent)) " "
+            (percentage(value)) " "
             span.faint { (remark) }
-            div.meter style={ "--mark:" (percent) "%" } {}
+            div.meter style=(format!("--mark:{:.0}%", value * 100.0)) {}
         }
     }
+}
+
+/// Formats a share from 0 to 1 as a whole percentage.
+pub(super) fn percentage(share: f64) -> String {
+    tr!("class-percent", value = format!("{:.0}", share * 100.0))
 }
 
 /// Escapes one line of untrusted text, including invisible and bidirectional characters.

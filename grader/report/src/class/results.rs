@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::checks::{self, CheckResult};
+use super::criteria::{self, CriterionResult};
 use super::uncounted;
 use crate::overall::describe_rounding;
 use moulinette_model::adjustment::AppliedAdjustment;
@@ -35,6 +36,7 @@ pub(super) struct ExerciseResults {
     pub(super) id: ExerciseId,
     pub(super) title: String,
     pub(super) cell: Cell,
+    pub(super) criteria: Vec<CriterionResult>,
     /// The checks whose verdict says something about the student's work.
     pub(super) checks: Vec<CheckResult>,
     /// The text of one failure, which can stand for all students who fail alike.
@@ -49,6 +51,13 @@ pub(super) struct Cell {
     pub(super) mark: Points,
     pub(super) is_provisional: bool,
     pub(super) is_capped: bool,
+}
+
+impl Cell {
+    /// Returns whether the exercise was submitted, and its grading has ended.
+    pub(super) fn has_work(&self) -> bool {
+        !matches!(self.state, State::Missing | State::Unfinished)
+    }
 }
 
 /// One student's results in the checks of one concept.
@@ -86,12 +95,19 @@ impl ExerciseResults {
             state: exercise.state,
             mark: card.scale.mark(&exercise.exact),
             is_provisional: exercise.provisional,
-            is_capped: exercise.cap.is_some() && !exercise.is_cap_undecided(),
+            is_capped: exercise.is_capped(),
         };
+        let criteria = if cell.has_work() {
+            criteria::list_results(exercise)
+        } else {
+            Vec::new()
+        };
+
         Self {
             id: exercise.id.clone(),
             title: exercise.title.clone(),
             cell,
+            criteria,
             checks: checks::list_results(exercise),
             example: checks::example(card, exercise).map(checks::shorten),
             uncounted: uncounted::list_results(card, exercise),

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use maud::{Markup, html};
 
 use super::checks::{ExerciseStats, FailurePattern, Group};
-use super::layout::{filter, share, sortable_heading, text};
+use super::layout::{filter, frame, share, sortable_heading, text};
 use super::{ClassPage, Ratio, distribution, heat_map, uploads};
 use crate::markup::prose;
 use crate::view;
@@ -23,6 +23,11 @@ pub(super) fn body(page: &ClassPage, similarity: &str) -> Markup {
     let candidates = [
         ("students", tr!("class-marks"), Some(heat_map::render(page))),
         ("attention", attention_title, uploads::attention(page)),
+        (
+            "criteria",
+            tr!("class-criteria"),
+            page.criteria.render(page),
+        ),
         ("suspects", tr!("class-suspects"), suspects(page)),
         ("failures", tr!("class-failures"), failures(page)),
         (
@@ -41,7 +46,13 @@ pub(super) fn body(page: &ClassPage, similarity: &str) -> Markup {
 
     html! {
         p.footnote { (tr!("class-private")) }
+        div id="deadlines" {
+            @for deadline in &page.deadlines { p { (prose(deadline)) } }
+            @if page.deadlines.is_empty() { p { (tr!("class-no-due-date")) } }
+        }
+        p id="marking" { (prose(&tr!("class-open-marking", command = page.mark_command))) }
         nav {
+            @if let Some(url) = &page.term { a id="term" href=(url) { "← " (tr!("term-title")) } }
             @for (id, title, _) in &sections {
                 a.warning[*id == "attention"] href={ "#" (id) } { (title) }
             }
@@ -99,23 +110,26 @@ fn concepts(page: &ClassPage) -> Option<Markup> {
 
     let mastered = tr!("class-mastered-by");
     let passed = tr!("column-checks");
-    Some(html! {
-        p.faint { (tr!("class-concepts-help")) }
-        (filter("mastery", concepts.len()))
-        div.scroll.short { table.stacked id="mastery" {
+    let table = html! {
+        table.stacked id="mastery" {
             thead { tr {
                 (sortable_heading(&tr!("class-code")))
                 (sortable_heading(&tr!("column-concept")))
                 (sortable_heading(&mastered))
                 (sortable_heading(&passed))
             } }
-            tbody { @for (code, concept) in concepts { tr {
+            tbody { @for (code, concept) in &concepts { tr {
                 td.faint { (code) }
                 td.wide { (prose(&concept.title)) }
                 (ratio_cell(&mastered, concept.students))
                 (share(&passed, concept.checks.value(), ""))
             } } }
-        } }
+        }
+    };
+    Some(html! {
+        p.faint { (tr!("class-concepts-help")) }
+        (filter("mastery", concepts.len()))
+        (frame(concepts.len(), &table))
     })
 }
 

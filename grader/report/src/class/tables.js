@@ -17,11 +17,16 @@ function sortBy(heading) {
   body.replaceChildren(...cells.map((cell) => cell.parentElement));
 }
 
+// A cell with only a mark is left out, so that a student's number finds no marks.
+function isSearched(cell) {
+  return cell.dataset.value === undefined || /\p{L}/u.test(cell.textContent);
+}
+
 function filterBy(input) {
-  const fold = (text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
+  const fold = (text) => text.normalize("NFKD").replace(/\p{M}/gu, "").toLowerCase();
   const wanted = fold(input.value.trim());
   for (const row of document.getElementById(input.dataset.filter).tBodies[0].rows) {
-    const texts = Array.from(row.querySelectorAll(":scope > :not([data-value])"), (cell) => cell.textContent);
+    const texts = Array.from(row.cells).filter(isSearched).map((cell) => cell.textContent);
     row.hidden = !fold([row.dataset.id, ...texts].join(" ")).includes(wanted);
   }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use maud::{Markup, html};
 
-use super::layout::{filter, sortable_heading, text};
+use super::layout::{filter, frame, sortable_heading, text};
 use super::{ClassPage, Row};
 use crate::markup::prose;
 use moulinette_model::locale::{decimal, tr};
@@ -78,10 +78,8 @@ pub(super) fn table(page: &ClassPage) -> Option<Markup> {
     };
     let has_resubmission = page.count(|row| row.student.attempts.len() > 1) > 0;
 
-    Some(html! {
-        @if has_resubmission { p.faint { (tr!("class-uploads-help")) } }
-        (filter("upload-list", page.rows.len()))
-        div.scroll { table.stacked id="upload-list" {
+    let table = html! {
+        table.stacked id="upload-list" {
             thead { tr {
                 (sortable_heading(&tr!("class-student")))
                 (sortable_heading(&tr!("class-id")))
@@ -90,7 +88,12 @@ pub(super) fn table(page: &ClassPage) -> Option<Markup> {
                 @if columns.adjustments { (sortable_heading(&tr!("class-adjustments"))) }
             } }
             tbody { @for row in &page.rows { (line(row, columns)) } }
-        } }
+        }
+    };
+    Some(html! {
+        @if has_resubmission { p.faint { (tr!("class-uploads-help")) } }
+        (filter("upload-list", page.rows.len()))
+        (frame(page.rows.len(), &table))
     })
 }
 
@@ -113,6 +116,7 @@ fn line(row: &Row, columns: Columns) -> Markup {
                         span.faint { (attempt.time) }
                     }
                 }
+                @if let Some(reason) = student.unmarked { div.faint { (reason.describe()) } }
             }
             @if columns.adjustments { (adjustments(row)) }
         }

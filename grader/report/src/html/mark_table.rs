@@ -1,9 +1,9 @@
-//! The table at the start of an exercise, which explains the mark and links to the failures.
+//! The tables that explain a mark. The one at the start of an exercise also links to the failures.
 
 use maud::{Markup, html};
 
 use super::{failure, marked, prose};
-use crate::breakdown::{self, Line};
+use crate::breakdown::{self, Line, Table};
 use crate::failures::Failure;
 use moulinette_model::locale::tr;
 use moulinette_score::scorecard::{ExerciseScore, Scorecard};
@@ -14,12 +14,11 @@ pub(super) fn render(
     exercise: &ExerciseScore,
     failures: &[Failure<'_>],
 ) -> Markup {
-    let lines = breakdown::lines(card, exercise);
     html! {
-        @if !lines.is_empty() {
+        @if let Some(Table { lines, result }) = breakdown::table(card, exercise) {
             table.breakdown {
                 tbody { @for line in &lines { (row(exercise, line, &links(exercise, line, failures))) } }
-                tfoot { (row(exercise, &breakdown::result(card, exercise), &[])) }
+                tfoot { (row(exercise, &result, &[])) }
             }
         }
     }
@@ -31,6 +30,23 @@ pub(super) fn summarize(card: &Scorecard, exercise: &ExerciseScore) -> Markup {
         @for line in breakdown::lines(card, exercise) {
             @if let Some(summary) = &line.summary {
                 div.deduction { (summary) " " b.bad[line.is_loss] { (line.value) } }
+            }
+        }
+    }
+}
+
+/// Renders the last rows of the table of exercises, which lead to the overall mark.
+pub(super) fn render_total(card: &Scorecard) -> Markup {
+    html! {
+        @if let Some(Table { lines, result }) = breakdown::summarize(card) {
+            tfoot {
+                @for line in lines.iter().chain([&result]) {
+                    tr {
+                        th scope="row" { (prose(&line.label)) }
+                        td.number.bad[line.is_loss] { (line.value) }
+                        td.faint colspan="2" { (line.out_of()) (prose(&line.detail)) }
+                    }
+                }
             }
         }
     }
@@ -56,7 +72,7 @@ fn row(exercise: &ExerciseScore, line: &Line<'_>, links: &[(usize, String)]) -> 
     let share = line.share();
     let comments = line.criterion.and_then(|it| marked::anchor(exercise, it));
     html! {
-        tr {
+        tr class=[line.is_subtotal.then_some("subtotal")] {
             th scope="row" colspan=[share.is_none().then_some(2)] {
                 (prose(&line.label))
                 @if !line.detail.is_empty() { small { (prose(&line.detail)) } }

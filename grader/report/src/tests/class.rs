@@ -229,3 +229,53 @@ fn groups_share_all_failures_and_show_one_counterexample() {
     assert!(position("2 students") < position("In no group"));
     assert_eq!(html.matches("c0.merge(").count(), 2, "{html}");
 }
+
+#[test]
+fn a_criterion_has_the_mean_of_the_submitted_work_on_the_scale() {
+    let earning = |points: f64, change: fn(&mut Scorecard)| {
+        let mut card = with_verdict(Verdict::Passed, &[]);
+        card.scale = 20.0.try_into().unwrap();
+        let criteria = &mut card.exercises[0].criteria;
+        criteria.truncate(1);
+        criteria[0].points.earned = Points::rounded(points);
+        criteria[0].points.possible = Points::rounded(40.0);
+        change(&mut card);
+        (1, Some(card))
+    };
+    let class = [
+        earning(40.0, |card| {
+            card.exercises[0].checks[0].critical = true;
+            card.exercises[0].checks[0].verdict = Verdict::Failed;
+            card.exercises[0].cap = Some(CapScore {
+                limit: Points::ZERO,
+                uncapped: Points::FULL,
+                scaled: Points::ZERO,
+                checks: Vec::new(),
+            });
+        }),
+        earning(5.0, |_| ()),
+        earning(0.0, |card| card.exercises[0].state = State::BuildFailed),
+        earning(0.0, |card| card.exercises[0].criteria[0].awaiting = true),
+        earning(0.0, |card| card.exercises[0].state = State::Missing),
+        (1, None),
+    ];
+
+    let html = section("criteria", &class);
+
+    for part in [
+        ">3.00 <", ">/ 8<", ">38% <", ">3</td>", "25% of", "(1 of 4)",
+    ] {
+        assert!(html.contains(part), "{part}: {html}");
+    }
+    let row = "Share capped</th><td>25%</td><td>25%</td>";
+    assert!(section("students", &class).contains(row));
+}
+
+#[test]
+fn only_a_long_table_scrolls_and_it_says_so() {
+    let short = section("students", &[(15, None)]);
+    assert!(short.contains("scroll whole") && !short.contains("Scroll inside"));
+
+    let long = section("students", &[(41, None)]);
+    assert!(!long.contains("scroll whole") && long.contains("has 41 rows"));
+}

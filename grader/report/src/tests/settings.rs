@@ -1,14 +1,19 @@
-//! Tests of the course's scale and of withheld results, in all formats.
+//! Tests of the course's scale, late rule and cap, and of withheld results, in all formats.
 
 use serde_json::Value;
 
 use super::{Audience, FORMATS, Format, Options, Points, Scorecard, render};
-use moulinette_model::adjustment::{Adjustment, Change};
+use crate::class::{ClassPage, Results, Student};
+use crate::view;
+use moulinette_model::adjustment::{Adjustment, Change, HandMark};
+use moulinette_model::exact::Exact;
 use moulinette_model::gate::GateOutcome;
-use moulinette_model::rubric::Critical;
+use moulinette_model::locale::{self, Language};
+use moulinette_model::rubric::{Criterion, Critical};
 use moulinette_model::rules::{CourseRules, DeductFrom, HiddenResults, Letters};
+use moulinette_model::run_results::{CompileError, RunResults};
 use moulinette_model::verdict::Verdict;
-use moulinette_score::testing::{check_id, criterion, points, session, subject};
+use moulinette_score::testing::{check_id, criterion, exercise_id, points, session, subject};
 use moulinette_score::{self as score, gates};
 
 /// Scores an exercise whose hidden check is critical. If that check fails, the cap leaves 49.98.
@@ -135,12 +140,21 @@ fn late_points_of_the_overall_mark_are_stated_in_every_format() {
         assert!(text.contains(notice), "{format:?}: {text}");
     }
 
-    // The table of one exercise names these points too.
+    // The table of the only exercise leads to the overall mark.
     let id = &card.exercises[0].id;
     let explained = crate::explain(&card, Some(id), None, &Options::default()).unwrap();
     for text in [explained, render(&card, Format::Html)] {
-        assert!(text.contains("overall mark loses 4 points"), "{text}");
+        assert!(
+            text.contains("−4.00") && text.contains("Overall mark"),
+            "{text}"
+        );
     }
+
+    // The table of one of several exercises names these points.
+    let mut several = card.clone();
+    several.exercises.push(card.exercises[0].clone());
+    let html = render(&several, Format::Html);
+    assert!(html.contains("overall mark loses 4 points"), "{html}");
 
     let results = gradescope(&card, None);
     assert_eq!(results["score"], 16.0);
@@ -212,4 +226,106 @@ fn withheld_results_change_no_report_until_the_grace_period_ends() {
     let (failed_score, failed_results) = score_and_visible_results(Verdict::Failed);
     assert_eq!((passed_score, failed_score), (100.0.into(), 49.98.into()));
     assert_eq!(passed_results, failed_results);
+}
+
+/// Returns the scorecard of work that is two days late, under a rule with a floor and a last day.
+fn late_card() -> Scorecard {
+    let mut rules = CourseRules {
+        scale: 20.0.try_into().unwrap(),
+        ..CourseRules::default()
+    };
+    rules.late.due = "2026-12-30T12:00Z".parse().ok();
+    rules.late.points_per_day = Exact::decimal(7.5);
+    rules.late.floor = 40.0;
+    rules.late.max_days = 5;
+    card(&rules, Verdict::Passed, "2027-01-01T00:00Z")
+}
+
+#[test]
+fn the_late_rule_is_stated_in_every_format() {
+    let card = late_card();
+    let id = &card.exercises[0].id;
+    let mut texts = Vec::new();
+    for exercise in [None, Some(id)] {
+        texts.push(crate::explain(&card, exercise, None, &Options::default()).unwrap());
+    }
+    let formats = FORMATS.into_iter().filter(|format| *format != Format::Json);
+    texts.extend(formats.map(|format| render(&card, format)));
+
+    for text in texts {
+        let text = view::on_one_line(&text).replace("%25", "%");
+        let rule = "Late work loses 1.5 of 20 points per day in each exercise, and keeps at least \
+                    40% of its own mark, but scores 0 from day 6. The late period ends on \
+                    2027-01-04 12:00 UTC";
+        assert!(text.contains(rule), "{text}");
+    }
+
+    let french = locale::with(Language::French, || render(&card, Format::Html));
+    assert!(
+        french.contains("perd 1,5 sur 20 par jour entamé"),
+        "{french}"
+    );
+    assert!(french.contains("au moins 40\u{a0}% de sa note"), "{french}");
+}
+
+#[test]
+fn a_late_scorecard_without_its_rule_still_opens() {
+    let mut stored = serde_json::to_value(late_card()).unwrap();
+    let late = stored["exercises"][0]["late"].as_object_mut().unwrap();
+    late.remove("rule").unwrap();
+
+    let html = render(&serde_json::from_value(stored).unwrap(), Format::Html);
+
+    assert!(html.contains("2 days late") && !html.contains("Late work"));
+}
+
+#[test]
+fn hand_points_of_work_on_which_no_check_ran_are_not_called_capped() {
+    let design = Criterion {
+        manual: true,
+        ..criterion("design", 20.0, &[])
+    };
+    let mut subject = subject("ex00", vec![criterion("all", 80.0, &["spec/a"]), design]);
+    subject.rubric = subject.rubric.with_critical(Critical {
+        checks: [check_id("spec/a")].into(),
+        cap: points(50.0),
+    });
+    let mark = HandMark {
+        points: points(20.0),
+        comment: String::new(),
+    };
+    let by_criterion = [("design".parse().unwrap(), mark)].into();
+    let mut session = session();
+    session.hand_marks = Some([(exercise_id("ex00"), by_criterion)].into());
+
+    let uncompiled = RunResults::BuildFailed {
+        errors: vec![CompileError::default()],
+        findings: Vec::new(),
+    };
+    for (results, state) in [
+        (uncompiled, "does not compile"),
+        (RunResults::Missing, "not submitted"),
+    ] {
+        let mut result = subject.graded(Verdict::Passed, &[], Vec::new());
+        result.results = results;
+        let card = score::score(&[result], &CourseRules::default(), &session);
+        assert_eq!(card.mark, Some(points(10.0)));
+
+        let html = render(&card, Format::Html);
+        let cause = "Marked out of 50 (20 points scaled to 10) because the critical checks could \
+                     not run";
+        assert!(html.contains(&format!("{cause}: {state}")), "{html}");
+        assert!(render(&card, Format::Markdown).contains("marked out of 50"));
+
+        let mut page = ClassPage::default();
+        page.add(Student::default(), Some(Results::of(&card)));
+        assert!(!page.render("").contains("capped</small>"));
+        for format in FORMATS.into_iter().filter(|format| *format != Format::Json) {
+            let text = render(&card, format);
+            assert!(
+                !text.contains("Capped") && !text.contains("before the cap"),
+                "{text}"
+            );
+        }
+    }
 }

@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
 use super::{Format, Options, render};
-use crate::breakdown::{self, Line};
+use crate::breakdown::{self, Line, Table};
 use crate::hand_marks::Balance;
 use crate::{explain, view};
 use moulinette_model::adjustment::{Adjustment, Change, HandMark, HandMarks};
@@ -12,6 +12,7 @@ use moulinette_model::comment::Comment;
 use moulinette_model::locale::Language;
 use moulinette_model::points::Points;
 use moulinette_model::result::Session;
+use moulinette_model::rounding::{Direction, Rounding};
 use moulinette_model::rubric::{Criterion, Critical};
 use moulinette_model::rules::{BonusLimit, CourseRules, DeductFrom};
 use moulinette_model::run_results::RunResults;
@@ -24,7 +25,7 @@ use moulinette_score::testing::{
 
 const CHECKS: [&str; 6] = ["spec/a", "spec/b", "spec/c", "spec/d", "spec/e", "spec/f"];
 
-/// A course with one exercise, and one student's work.
+/// A course with one or two exercises, and one student's work.
 #[derive(Debug, Clone)]
 struct Case {
     scale: f64,
@@ -40,6 +41,11 @@ struct Case {
     violations: u32,
     days_late: i64,
     adjustments: Vec<Change>,
+    overall_adjustments: Vec<Change>,
+    /// The direction in which the overall mark is rounded to half a point.
+    rounding: Option<Direction>,
+    /// Whether the course has a second exercise, which is solved.
+    has_second_exercise: bool,
 }
 
 impl Case {
@@ -55,11 +61,16 @@ impl Case {
             violations: 0,
             days_late: 0,
             adjustments: Vec::new(),
+            overall_adjustments: Vec::new(),
+            rounding: None,
+            has_second_exercise: false,
         }
     }
 
     fn rules(&self) -> CourseRules {
+        let step = points(0.5);
         let mut rules = CourseRules {
+            rounding: self.rounding.map(|direction| Rounding { step, direction }),
             scale: Scale::try_from(self.scale).unwrap(),
             bonus_limit: self.bonus_limit,
             ..CourseRules::default()
@@ -102,6 +113,7 @@ impl Case {
                 ..criterion("design", 20.0, &[])
             },
         ];
+        let second = subject("ex01", vec![criterion("all", 100.0, &CHECKS)]);
         let mut subject = subject("ex00", criteria);
         subject.rubric = subject.rubric.with_critical(Critical {
             checks: [check_id(CHECKS[0])].into(),
@@ -120,18 +132,26 @@ impl Case {
             result.results = RunResults::Missing;
         }
 
+        let mut results = vec![result];
+        if self.has_second_exercise {
+            results.push(second.graded(Verdict::Passed, &[], Vec::new()));
+        }
+
         let mut adjustments = Vec::new();
-        for &change in &self.adjustments {
-            adjustments.push(Adjustment {
-                exercise: Some(exercise_id("ex00")),
+        for (exercise, changes) in [
+            (Some("ex00"), &self.adjustments),
+            (None, &self.overall_adjustments),
+        ] {
+            adjustments.extend(changes.iter().map(|&change| Adjustment {
+                exercise: exercise.map(exercise_id),
                 attempt: None,
                 change,
                 reason: "Oral exam".to_owned(),
-            });
+            }));
         }
 
         let rules = self.rules();
-        let mut card = moulinette_score::score(&[result], &rules, &self.session());
+        let mut card = moulinette_score::score(&results, &rules, &self.session());
         moulinette_score::adjust(&mut card, &adjustments, &rules);
         card
     }
@@ -160,6 +180,11 @@ prop_compose! {
         violations in prop_oneof![Just(0), 0u32..5],
         days_late in prop_oneof![Just(0), 0i64..5],
         adjustments in prop::collection::vec(changes(), 0..3),
+        overall_adjustments in prop::collection::vec(changes(), 0..3),
+        rounding in prop::option::of(
+            prop::sample::select(&[Direction::Nearest, Direction::Up, Direction::Down][..])
+        ),
+        has_second_exercise in any::<bool>(),
     ) -> Case {
         Case {
             scale,
@@ -172,6 +197,9 @@ prop_compose! {
             violations,
             days_late,
             adjustments,
+            overall_adjustments,
+            rounding,
+            has_second_exercise,
         }
     }
 }
@@ -200,7 +228,7 @@ proptest! {
 
         let mark = shown(&breakdown::result(&card, exercise));
         prop_assert_eq!(lines.iter().map(shown).sum::<i64>(), mark);
-        prop_assert!(mark == 0 || view::listed(&card).count() == 1);
+        prop_assert!(mark == 0 || view::listed(&card).any(|it| it.id == exercise.id));
 
         let rounding = lines.iter().find(|line| line.label == "Rounding");
         let most = 4 * (case.scale as i64 / 100).max(1);
@@ -208,6 +236,74 @@ proptest! {
 
         let has_limit = lines.iter().any(|line| line.label.starts_with("Limited"));
         prop_assert!(!has_limit || case.bonus_limit == BonusLimit::Exercise);
+    }
+
+    #[test]
+    fn the_last_table_adds_up_to_the_overall_mark(case in cases()) {
+        let card = case.card();
+        let card = card.for_display(Language::English);
+        let mark = card.mark.unwrap().hundredths() as i64;
+
+        let table = if case.has_second_exercise {
+            breakdown::summarize(&card)
+        } else {
+            breakdown::table(&card, &card.exercises[0])
+        };
+
+        let Some(Table { mut lines, result }) = table else {
+            prop_assert_eq!(mark, 0);
+            return Ok(());
+        };
+        prop_assert_eq!(shown(&result), mark);
+        lines.retain(|line| !line.is_subtotal);
+        let sum: i64 = lines.iter().map(shown).sum();
+        let is_plain_mean = case.has_second_exercise && lines.is_empty();
+        prop_assert!(sum == mark || is_plain_mean);
+
+        // The line on rounding must not stand for another step.
+        let steps = breakdown::summarize(&card).map_or(Vec::new(), |table| table.lines);
+        let rounding = steps.iter().find(|line| line.label == "Rounding");
+        let most = if case.rounding.is_some() { 50 } else { 0 };
+        prop_assert!(rounding.map_or(0, shown).abs() <= most);
+    }
+}
+
+#[test]
+fn each_table_ends_in_the_mark_after_lateness_rounding_and_adjustments() {
+    for has_second_exercise in [false, true] {
+        let card = Case {
+            scale: 20.0,
+            bonus_limit: BonusLimit::Exercise,
+            deduct_from: DeductFrom::Mark,
+            days_late: 2,
+            rounding: Some(Direction::Nearest),
+            overall_adjustments: vec![Change::Subtract(points(1.25))],
+            has_second_exercise,
+            ..Case::perfect()
+        }
+        .card();
+        let rows = [
+            ("Submitted 2 days late", "−2.80"),
+            ("Rounding", "−0.20"),
+            ("Adjusted by the instructor", "−1.25"),
+            ("Overall mark", "15.75"),
+        ];
+
+        let html = render(&card, Format::Html).replace("<tr", "\n<tr");
+        let (overview, details) = html.split_once("<details").unwrap();
+        let explained = explain(&card, None, None, &Options::default()).unwrap();
+        let markdown = render(&card, Format::Markdown);
+        let mut texts = vec![overview, &explained, &markdown];
+        texts.extend((!has_second_exercise).then_some(details));
+
+        for text in texts {
+            let mut lines = text.lines();
+            for (label, value) in rows {
+                let is_row = |line: &str| line.contains(label) && line.contains(value);
+                assert!(lines.any(is_row), "{label}: {text}");
+            }
+        }
+        assert!(details.contains("Mark of the exercise") && !details.contains(">Mark<"));
     }
 }
 
@@ -217,9 +313,9 @@ fn the_bonus_limit_is_shown_where_it_applies() {
     let footnote = "The mean of the exercises is 110, and the overall mark is limited to 100";
 
     for (bonus_limit, expected) in [
-        (BonusLimit::None, [false, false]),
-        (BonusLimit::Exercise, [true, false]),
-        (BonusLimit::Mark, [false, true]),
+        (BonusLimit::None, [false, false, false]),
+        (BonusLimit::Exercise, [true, false, false]),
+        (BonusLimit::Mark, [false, true, true]),
     ] {
         for days_late in [0, 1] {
             let case = Case {
@@ -231,7 +327,15 @@ fn the_bonus_limit_is_shown_where_it_applies() {
 
             let html = render(&case.card(), Format::Html);
 
-            let found = [row, footnote].map(|text| html.contains(text));
+            let (_, table) = html.split_once("<details").unwrap();
+            let (exercise, overall) = table
+                .split_once("class=\"subtotal\"")
+                .unwrap_or((table, ""));
+            let found = [
+                exercise.contains(row),
+                overall.contains(row),
+                html.contains(footnote),
+            ];
             assert_eq!(found, expected, "{case:?}");
         }
     }

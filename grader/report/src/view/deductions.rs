@@ -3,28 +3,33 @@
 use jiff::tz::TimeZone;
 
 use crate::failures::lacks_code;
-use moulinette_model::dates;
 use moulinette_model::locale::{tr, translate_stored};
 use moulinette_model::points::Points;
 use moulinette_model::run_results::CompileError;
+use moulinette_model::scale::Scale;
 use moulinette_model::verdict::{Finding, FindingKind, Verdict};
+use moulinette_model::{dates, deadlines};
 use moulinette_score::scorecard::{
     CriterionScore, ExerciseScore, Lateness, PenaltyScore, Score, Scorecard, State,
 };
 
-use super::points;
+use super::{points, state};
 use crate::escape;
 
-/// Returns lines that explain the points that a graded exercise lost: the automatic criteria that
+/// Returns lines that explain the points that an exercise lost: the automatic criteria that
 /// did not earn full points, then the [`cap`], then the penalties and lateness ([`deductions`]).
+/// Work on which no check ran can lose only the points that it got by hand.
 pub fn lost_points(exercise: &ExerciseScore) -> Vec<String> {
-    if exercise.state != State::Graded {
+    let is_graded = exercise.state == State::Graded;
+    let mut criteria = exercise.criteria.iter();
+    if !is_graded && criteria.all(|it| it.points.earned == Points::ZERO) {
         return Vec::new();
     }
 
     let mut lines = Vec::new();
     for criterion in &exercise.criteria {
-        if !criterion.manual && criterion.points.earned < criterion.points.possible {
+        let has_lost_points = criterion.points.earned < criterion.points.possible;
+        if is_graded && !criterion.manual && has_lost_points {
             lines.push(criterion_points(exercise, criterion));
         }
     }
@@ -61,6 +66,16 @@ fn criterion_points(exercise: &ExerciseScore, criterion: &CriterionScore) -> Str
 /// the number of critical checks behind the cap. Returns `None` if there is no cap.
 pub fn cap(exercise: &ExerciseScore) -> Option<String> {
     let cap = exercise.cap.as_ref()?;
+    if exercise.state != State::Graded {
+        return Some(tr!(
+            "cap-unchecked",
+            limit = cap.limit,
+            uncapped = points(cap.uncapped),
+            scaled = cap.scaled,
+            state = state(exercise)
+        ));
+    }
+
     let is_unfinished = |id: &_| {
         let check = exercise.checks.iter().find(|it| it.id == *id);
         check.is_some_and(|it| lacks_code(exercise, it))
@@ -122,14 +137,32 @@ pub fn describe_due_date(late: &Lateness) -> (String, String) {
         Some(zone) => tr!("calendar-days", zone = zone),
         None => tr!("days-of-24-hours"),
     };
+    (kind, show_time(late, &late.due))
+}
 
-    // The scorecard has the due date in UTC.
+/// Formats `time`, which the scorecard has in UTC, in the time zone of `late`.
+fn show_time(late: &Lateness, time: &str) -> String {
     let zone = late.time_zone.as_deref().and_then(dates::find_zone);
-    let due = match late.due.parse() {
-        Ok(due) => dates::show(due, &zone.unwrap_or(TimeZone::UTC)),
-        Err(_) => late.due.clone(),
-    };
-    (kind, due)
+    match time.parse() {
+        Ok(time) => dates::show(time, &zone.unwrap_or(TimeZone::UTC)),
+        Err(_) => time.to_owned(),
+    }
+}
+
+/// States the rule that applied to `late` work, with its rate, its floor and its last day. Returns
+/// `None` if the scorecard has no rule.
+pub(crate) fn late_rule(late: &Lateness, scale: Scale) -> Option<String> {
+    let rule = late.rule.as_ref()?;
+    let policy = rule.to_policy();
+
+    let mut sentences = vec![deadlines::describe_late_rule(&policy, scale)?];
+    if policy.grace_minutes > 0 {
+        sentences.insert(0, tr!("deadline-grace", minutes = policy.grace_minutes));
+    }
+    if let Some(end) = rule.end.as_ref().filter(|_| policy.max_days > 0) {
+        sentences.push(tr!("late-rule-end", date = show_time(late, end)));
+    }
+    Some(sentences.join(". "))
 }
 
 /// Describes a late penalty.

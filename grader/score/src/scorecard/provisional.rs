@@ -1,6 +1,6 @@
 //! Tells why a mark is provisional, and what is still undecided.
 
-use super::{ExerciseScore, Scorecard};
+use super::{ExerciseScore, Scorecard, State};
 use moulinette_model::crates::CrateRequest;
 use moulinette_model::message::Message;
 use moulinette_model::points::Points;
@@ -50,6 +50,14 @@ impl ExerciseScore {
     /// Returns whether the cap applies only because critical checks were inconclusive.
     pub fn is_cap_undecided(&self) -> bool {
         let mut open = self.open().filter(|check| check.triggers_cap());
-        self.cap.is_some() && open.all(|check| check.verdict == Verdict::Inconclusive)
+        let has_cap = self.state == State::Graded && self.cap.is_some();
+        has_cap && open.all(|check| check.verdict == Verdict::Inconclusive)
+    }
+
+    /// Returns whether the checks ran, and a critical one has certainly lowered the points. The
+    /// `cap` also scales the hand marks of work on which no check ran, but such work has shown no
+    /// fault.
+    pub fn is_capped(&self) -> bool {
+        self.state == State::Graded && self.cap.is_some() && !self.is_cap_undecided()
     }
 }

@@ -53,7 +53,7 @@ impl<'a> Standing<'a> {
         version: &str,
     ) -> Result<Self, CohortError> {
         let mut standing = Self {
-            dir: class.dir.clone(),
+            dir: class.absolute_dir(),
             rules,
             history,
             version: version.to_owned(),

@@ -7,7 +7,7 @@ use moulinette_model::exact::Exact;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::rules::CourseRules;
-use moulinette_score::scorecard::ExerciseScore;
+use moulinette_score::scorecard::{ExerciseScore, State};
 
 impl Scorer<'_> {
     /// Returns a remark if the student of `entry` fails, but would pass without caps. `rules` are
@@ -33,11 +33,12 @@ impl Scorer<'_> {
         };
         let automatic = self.mark_automatically(student, &rules_without_caps)?;
         let uncapped = self.add_hand_marks(automatic, &rules_without_caps)?;
-        if uncapped.row.passed != Some(true) {
+        let capped_ids = list_capped(&uncapped);
+        if uncapped.row.passed != Some(true) || capped_ids.is_empty() {
             return Ok(None);
         }
 
-        let mut place = Message::from(list_capped(&uncapped).join(", "));
+        let mut place = Message::from(capped_ids.join(", "));
         if let Some(number) = uncapped.row.attempt
             && uncapped.row.attempt != entry.row.attempt
         {
@@ -52,9 +53,11 @@ impl Scorer<'_> {
     }
 }
 
-/// Returns the IDs of the exercises of `entry` that have points, and fail a critical check.
+/// Returns the IDs of the exercises of `entry` that have points, and fail a critical check that ran.
 fn list_capped<'e>(entry: &'e Entry<'_>) -> Vec<&'e str> {
-    let is_capped = |it: &&ExerciseScore| it.failed_critical() && it.exact > Exact::ZERO;
+    let is_capped = |it: &&ExerciseScore| {
+        it.state == State::Graded && it.failed_critical() && it.exact > Exact::ZERO
+    };
 
     let exercises = entry.card.iter().flat_map(|card| &card.exercises);
     exercises

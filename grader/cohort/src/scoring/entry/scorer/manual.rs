@@ -113,7 +113,8 @@ impl Scorer<'_> {
         if unmarked.is_empty() && outdated.is_empty() {
             return None;
         }
-        Some(describe_awaited(&unmarked, &outdated, &self.class.dir))
+        let dir = self.class.absolute_dir();
+        Some(describe_awaited(&unmarked, &outdated, &dir))
     }
 
     /// Reads the stored results of the attempt that counts in `row`, a student's line in the table
