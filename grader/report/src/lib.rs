@@ -58,6 +58,7 @@ pub mod scripts;
 mod stages;
 pub mod term;
 mod terminal;
+mod typography;
 mod unwritten;
 mod values;
 mod view;
