@@ -118,6 +118,10 @@ pub enum RequestKind {
     Excluded,
     /// Another edition than the course's, in work with which no test compiles.
     Edition,
+    /// The student's own build script, which is never run.
+    BuildScript,
+    /// A feature that the grader's compiler calls unstable, and that a later release may have.
+    LaterRust,
 }
 
 /// A crate that a submission needs and its exercise lacks. Written as `uuid@1+serde+v4`.
@@ -141,6 +145,10 @@ impl CrateRequest {
     pub const EXCLUDED: &str = "excluded";
     /// The version of a request of the kind [`RequestKind::Edition`].
     pub const EDITION: &str = "edition";
+    /// The version of a request of the kind [`RequestKind::BuildScript`].
+    pub const SCRIPT: &str = "script";
+    /// The version of a request of the kind [`RequestKind::LaterRust`].
+    pub const UNSTABLE: &str = "unstable";
 
     /// Creates a request without features.
     pub fn new(package: &str, version: &str) -> Self {
@@ -158,6 +166,8 @@ impl CrateRequest {
             Self::OTHER_SOURCE => RequestKind::OtherSource,
             Self::EXCLUDED => RequestKind::Excluded,
             Self::EDITION => RequestKind::Edition,
+            Self::SCRIPT => RequestKind::BuildScript,
+            Self::UNSTABLE => RequestKind::LaterRust,
             _ if self.later_release().is_some() => RequestKind::LaterRelease,
             _ => RequestKind::Crate,
         }
@@ -245,6 +255,8 @@ impl CrateRequest {
             RequestKind::OtherSource => "files-other-source",
             RequestKind::Excluded => "files-excluded-crate",
             RequestKind::Edition => "files-other-edition",
+            RequestKind::BuildScript => "files-build-script",
+            RequestKind::LaterRust => "files-later-rust",
         };
         let message = msg!(id, name = self.to_string(), package = self.package.as_str());
         note_on_manifest(REQUEST_RULE, line, message)

@@ -55,6 +55,16 @@ pub(crate) fn describe_lacking<'a>(
                 "lacks-edition-student",
                 "lacks-upload-instructor",
             ),
+            RequestKind::BuildScript => (
+                "lacks-script",
+                "lacks-script-student",
+                "lacks-upload-instructor",
+            ),
+            RequestKind::LaterRust => (
+                "lacks-rust",
+                "lacks-rust-student",
+                "lacks-upload-instructor",
+            ),
             RequestKind::LaterRelease => continue,
         };
 

@@ -12,6 +12,7 @@ use std::path::{Component, Path, PathBuf};
 use flate2::bufread::MultiGzDecoder;
 use fs_err::{self as fs, File};
 use lzma_rust2::XzReader;
+use sevenz_rust2::Error as SevenZipError;
 use zip::result::ZipError;
 
 use super::is_host_fault;
@@ -47,6 +48,12 @@ pub enum ArchiveError {
     /// The content is in a known format that is not supported, such as `rar`.
     #[error("{}", self.describe())]
     OtherFormat(&'static str),
+    /// The archive is packed with a method that is not supported, such as LZMA in a zip.
+    #[error("{}", self.describe())]
+    OtherMethod,
+    /// Unpacking the archive needs more memory than a decompressor may have.
+    #[error("{}", self.describe())]
+    TooMuchMemory,
     /// The archive is truncated, corrupt or encrypted.
     #[error("{}", self.describe())]
     Damaged(String),
@@ -70,6 +77,10 @@ impl ArchiveError {
             Self::Unsupported => msg!("archive-unsupported"),
             Self::Damaged(reason) => msg!("archive-damaged", reason = reason.as_str()),
             Self::OtherFormat(format) => msg!("archive-other-format", format = *format),
+            Self::OtherMethod => msg!("archive-other-method"),
+            Self::TooMuchMemory => {
+                msg!("archive-memory", mib = (MAX_MEMORY_KIB >> 10).to_string())
+            }
             Self::TooLarge { limit, file } => limit.describe_excess(file),
             Self::Host(error) => Message::from(error.to_string()),
         }
@@ -113,27 +124,18 @@ pub fn extract_selection(
     // the host from a damaged archive.
     let (file, _) = File::open(archive)?.into_parts();
     let name = Path::new(archive.file_name().unwrap_or_default());
-    budget.spend(Limit::ReadBytes, file.metadata()?.len(), name)?;
+    let size = file.metadata()?.len();
+    budget.spend(Limit::ReadBytes, size, name)?;
 
     let mut reader = BufReader::new(file);
     let mut extractor = Extractor::new(destination, selection, budget);
-    let start = reader.fill_buf()?;
-    match Format::detect(start) {
-        Some(Format::TarGz) => {
-            // Old tar files have no magic number, so only a failure shows other contents.
-            let may_be_other = format::may_be_gzip_without_tar(start);
-            match extractor.extract_tar(&mut MultiGzDecoder::new(reader)) {
-                Err(ArchiveError::Damaged(_)) if may_be_other => {
-                    return Err(ArchiveError::Unsupported);
-                }
-                result => result?,
-            }
-        }
+    extractor.packed_bytes = size;
+    match Format::detect(reader.fill_buf()?) {
+        Some(Format::TarGz) => extractor.extract_stream(MultiGzDecoder::new(reader))?,
         Some(Format::TarXz) => {
             let allows_several_streams = true;
-            let mut stream =
-                XzReader::new_mem_limit(reader, allows_several_streams, MAX_MEMORY_KIB);
-            extractor.extract_tar(&mut stream)?;
+            let stream = XzReader::new_mem_limit(reader, allows_several_streams, MAX_MEMORY_KIB);
+            extractor.extract_stream(stream)?;
         }
         Some(Format::Tar) => extractor.extract_tar(&mut reader)?,
         Some(Format::Zip) => extractor.extract_zip(reader)?,
@@ -156,8 +158,9 @@ pub fn extract_entries(
     budget: &mut Budget,
 ) -> Result<usize, ArchiveError> {
     let mut extractor = Extractor::new(destination, selection, budget);
+    extractor.packed_bytes = extractor.budget.read_bytes;
     for (index, name) in entries {
-        extractor.budget.spend(Limit::Entries, 1, &name)?;
+        extractor.count_entry(&name)?;
         let mut entry = archive.by_index(index).map_err(damaged)?;
         if !entry.is_dir() {
             extractor.write(&name, entry.is_file(), &mut entry)?;
@@ -175,6 +178,9 @@ struct Extractor<'a> {
     rejected: usize,
     /// The size and the name of the largest file so far.
     largest: (u64, PathBuf),
+    /// The bytes of inner archives that may still be written without counting as such. An inner
+    /// archive may hold build output, and counts when it is opened.
+    packed_bytes: u64,
 }
 
 impl<'a> Extractor<'a> {
@@ -185,6 +191,33 @@ impl<'a> Extractor<'a> {
             budget,
             rejected: 0,
             largest: (0, PathBuf::new()),
+            packed_bytes: 0,
+        }
+    }
+
+    fn is_selected(&self, name: &Path) -> bool {
+        match self.selection {
+            Selection::Work => !is_generated(self.destination, name),
+            Selection::History => name.iter().any(|part| part == ".git"),
+        }
+    }
+
+    /// Counts the entry `name` against the limit on entries, unless the entry is skipped.
+    fn count_entry(&mut self, name: &Path) -> Result<(), ArchiveError> {
+        let count = u64::from(self.is_selected(name));
+        self.budget.spend(Limit::Entries, count, name)
+    }
+
+    /// Extracts what a decompressor returns, which should be a tar archive.
+    fn extract_stream(&mut self, mut stream: impl Read) -> Result<(), ArchiveError> {
+        let start = format::read_tar_start(&mut stream).map_err(damaged)?;
+
+        // Old tar files have no magic number, so only a failure shows other contents.
+        match self.extract_tar(&mut start.as_slice().chain(stream)) {
+            Err(ArchiveError::Damaged(_)) if !format::is_tar(&start) => {
+                Err(ArchiveError::Unsupported)
+            }
+            result => result,
         }
     }
 
@@ -194,7 +227,7 @@ impl<'a> Extractor<'a> {
         for index in 0..archive.len() {
             let mut entry = archive.by_index(index).map_err(damaged)?;
             let name = PathBuf::from(zip_entry_name(entry.name().ok(), entry.name_raw()));
-            self.budget.spend(Limit::Entries, 1, &name)?;
+            self.count_entry(&name)?;
             if !entry.is_dir() {
                 self.write(&name, entry.is_file(), &mut entry)?;
             }
@@ -218,7 +251,7 @@ impl<'a> Extractor<'a> {
             let mut entry = entry.map_err(damaged)?;
             let header_bytes = MAX_HEADER_BYTES - allowance.get();
             let name = entry.path().map_err(damaged)?.into_owned();
-            self.budget.spend(Limit::Entries, 1, &name)?;
+            self.count_entry(&name)?;
             self.budget.spend(Limit::ReadBytes, header_bytes, &name)?;
             self.budget.spend(Limit::ReadBytes, entry.size(), &name)?;
 
@@ -268,11 +301,7 @@ impl<'a> Extractor<'a> {
         is_file: bool,
         content: &mut dyn Read,
     ) -> Result<(), ArchiveError> {
-        let is_selected = match self.selection {
-            Selection::Work => !is_generated(self.destination, name),
-            Selection::History => name.iter().any(|part| part == ".git"),
-        };
-        if !is_selected {
+        if !self.is_selected(name) {
             return Ok(());
         }
 
@@ -323,19 +352,28 @@ impl<'a> Extractor<'a> {
     ) -> Result<(), ArchiveError> {
         let mut buffer = [0; 16 << 10];
         let mut size = 0;
+        let mut is_archive = false;
         loop {
             let length = content.read(&mut buffer).map_err(damaged)?;
             if length == 0 {
                 return Ok(());
             }
 
+            if size == 0 {
+                is_archive = starts_like_archive(&name.to_string_lossy(), &buffer[..length]);
+            }
+            let allowance = if is_archive { self.packed_bytes } else { 0 };
+            let packed = allowance.min(length as u64);
+            self.packed_bytes -= packed;
+
             // A small file may exceed the limit that a large file has used up.
             size += length as u64;
             if size > self.largest.0 {
                 self.largest = (size, name.to_owned());
             }
+            let counted = length as u64 - packed;
             self.budget
-                .spend(Limit::WrittenBytes, length as u64, &self.largest.1)?;
+                .spend(Limit::WrittenBytes, counted, &self.largest.1)?;
             file.write_all(&buffer[..length])?;
         }
     }
@@ -426,32 +464,46 @@ fn is_caused_by_name(error: &io::Error) -> bool {
     )
 }
 
-/// Converts an error of an archive reader into the error for a damaged archive. If the cause is a
-/// failure of the host to read the file, returns a host error instead.
+/// Converts an error of an archive reader. The archive counts as damaged unless the error has another
+/// cause: a fault of the host, or a method or a size that the reader lacks.
 pub fn damaged(error: impl Into<Box<dyn Error>>) -> ArchiveError {
     let error = error.into();
-
-    if let Some(ZipError::CompressionMethodNotSupported(_)) = error.downcast_ref() {
-        return ArchiveError::OtherFormat("zip (bzip2, LZMA, zstd)");
-    }
-    if let Some(sevenz_rust2::Error::UnsupportedCompressionMethod(method)) = error.downcast_ref()
-        && !method.contains("AES")
-    {
-        return ArchiveError::OtherFormat("7z (PPMd, bzip2, Deflate)");
-    }
-
-    let mut next_cause = Some(&*error);
-    while let Some(cause) = next_cause {
-        if let Some(io_error) = cause.downcast_ref::<io::Error>()
-            && is_host_fault(io_error)
-        {
-            return ArchiveError::Host(io::Error::new(io_error.kind(), io_error.to_string()));
-        }
-        next_cause = cause.source();
+    if let Some(cause) = find_other_cause(&*error) {
+        return cause;
     }
 
     let reason = error.to_string().chars().take(MAX_REASON_CHARS).collect();
     ArchiveError::Damaged(reason)
+}
+
+/// Returns the cause of `error`, unless that is damage or a password.
+fn find_other_cause(error: &(dyn Error + 'static)) -> Option<ArchiveError> {
+    if let Some(error) = error.downcast_ref::<io::Error>() {
+        if is_host_fault(error) {
+            let copy = io::Error::new(error.kind(), error.to_string());
+            return Some(ArchiveError::Host(copy));
+        }
+        return match error.kind() {
+            ErrorKind::Unsupported => Some(ArchiveError::OtherMethod),
+            ErrorKind::OutOfMemory => Some(ArchiveError::TooMuchMemory),
+            // `source` would skip the wrapped error.
+            _ => find_other_cause(error.get_ref()?),
+        };
+    }
+
+    match (error.downcast_ref(), error.downcast_ref()) {
+        (_, Some(SevenZipError::UnsupportedCompressionMethod(name))) if name.contains("AES") => {
+            None
+        }
+        (Some(ZipError::CompressionMethodNotSupported(_)), _)
+        | (
+            _,
+            Some(SevenZipError::UnsupportedCompressionMethod(_) | SevenZipError::Unsupported(_)),
+        ) => Some(ArchiveError::OtherMethod),
+        (_, Some(SevenZipError::MaxMemLimited { .. })) => Some(ArchiveError::TooMuchMemory),
+        (_, Some(SevenZipError::Io(inner, _))) => find_other_cause(inner),
+        _ => find_other_cause(error.source()?),
+    }
 }
 
 #[cfg(test)]

@@ -77,6 +77,15 @@ pub(crate) fn decode(bytes: &[u8]) -> Result<&str, FileError> {
     })
 }
 
+/// Returns the `bytes` of a manifest as text. A stray byte, as in an author's name, does no harm. Fails
+/// for UTF-16, whose syntax errors would hide the cause.
+pub(crate) fn decode_manifest(bytes: &[u8]) -> Result<String, FileError> {
+    if bytes.contains(&0) {
+        return Err(FileError::Refused(msg!("files-encoding", line = "1")));
+    }
+    Ok(String::from_utf8_lossy(bytes).into_owned())
+}
+
 /// Removes the byte order mark, and converts Windows line endings.
 pub(crate) fn normalize_text(text: &str) -> String {
     text.trim_start_matches('\u{feff}').replace("\r\n", "\n")

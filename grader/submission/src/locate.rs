@@ -41,7 +41,6 @@ use layout::truncate;
 pub use layout::{Layout, is_about_ungraded_work, names};
 use likeness::Outline;
 pub(super) use likeness::item_name;
-pub(super) use published::has_solution_word;
 use search::Search;
 
 /// Maximum number of ignored folders, and of notes, that are recorded.

@@ -7,6 +7,7 @@ mod gates;
 mod independence;
 mod limits;
 mod lints;
+mod other_machines;
 mod out_of_20;
 mod partial;
 mod places;

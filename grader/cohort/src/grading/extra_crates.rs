@@ -87,6 +87,8 @@ fn ask(id: &ExerciseId, request: &CrateRequest) -> Option<Remark> {
         RequestKind::OtherSource => msg!("remark-source", id = id),
         RequestKind::Excluded => msg!("remark-excluded-crate", id = id),
         RequestKind::Edition => msg!("remark-edition", id = id),
+        RequestKind::BuildScript => msg!("remark-build-script", id = id),
+        RequestKind::LaterRust => msg!("remark-later-rust", id = id),
         RequestKind::LaterRelease => return None,
     };
 

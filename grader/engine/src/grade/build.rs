@@ -176,7 +176,9 @@ impl<'a> BuildPhase<'a> {
             let errors = list_errors(&built);
 
             let mut notes = crate_requests::note_extra_crates(&context, &crates);
-            if !errors.is_empty() {
+            if errors.is_empty() {
+                notes.extend(crate_requests::find_without_errors(&context, &admitted));
+            } else {
                 // The errors may show that a macro uses a further general crate.
                 let needed = plain.choose_crates(&admitted, &errors);
                 if !needed.is_subset(&crates) {

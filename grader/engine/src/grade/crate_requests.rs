@@ -7,12 +7,20 @@ use std::collections::BTreeSet;
 use moulinette_compile::context::Context;
 use moulinette_compile::general_crates::{find_library, unresolved_crate, used_dependencies};
 use moulinette_compile::kit::{Library, StudentsCrate};
+use moulinette_course::manifest::BUILD_SCRIPT;
 use moulinette_model::crates::{CrateRequest, GeneralCrate, RequestKind, Series, note_extra_crate};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::run_results::CompileError;
 use moulinette_model::verdict::Finding;
 use moulinette_submission::policy::Admitted;
+use moulinette_submission::sources::words;
 use moulinette_submission::student_manifest::{ActiveDependency, FILE, StudentManifest};
+
+/// The codes of rustc's errors for an unstable feature, and for `#![feature]` on a stable release.
+const UNSTABLE_CODES: [&str; 2] = ["E0658", "E0554"];
+
+/// The words of those errors that have no code, such as for a function that is not yet `const`.
+const UNSTABLE_WORDS: [&str; 3] = ["is not yet stable", "is unstable", "is experimental"];
 
 /// Returns a note with the version of each extra crate that `context` has. `chosen` are the crates
 /// that were asked of the kit, which may have brought a later release of another crate along.
@@ -116,7 +124,62 @@ pub(super) fn find(
     if !do_errors_show_lack {
         missing.clear();
     }
+    missing.extend(request_build_script(context, admitted));
+    missing.extend(request_later_rust(errors));
     [missing, later_releases].concat()
+}
+
+/// Returns a request for the build script of `admitted`, which compiles without that script, if the
+/// script could still change what the code does.
+pub(super) fn find_without_errors(context: &Context, admitted: &Admitted) -> Option<Finding> {
+    let request = request_build_script(context, admitted)?;
+    let crates = admitted.sources().with_path_crates();
+    let mut files = crates.flat_map(|sources| sources.files.values());
+    files.any(|code| may_read_script(code)).then_some(request)
+}
+
+/// Returns whether `code` has an optional variable or a condition, which a build script can set.
+fn may_read_script(code: &str) -> bool {
+    let mut pairs = words(code).zip(words(code).skip(1));
+    pairs.any(|pair| match pair {
+        ("cfg" | "cfg_attr", name) => name != "test",
+        (word, _) => word == "option_env",
+    })
+}
+
+/// Returns a request if a crate of `admitted` has a build script that is not the course's.
+fn request_build_script(context: &Context, admitted: &Admitted) -> Option<Finding> {
+    let request = CrateRequest::new(BUILD_SCRIPT, CrateRequest::SCRIPT);
+    for StudentsCrate { prefix, code, .. } in context.kit.students_crates(admitted) {
+        let names_own_script = code.manifest().has_build_script() && !code.exercise().generated;
+        let (file, line) = if code.sources().skipped.contains_key(BUILD_SCRIPT) {
+            (BUILD_SCRIPT, 0)
+        } else if names_own_script {
+            (FILE, code.manifest().line(&["package", "build"]))
+        } else {
+            continue;
+        };
+
+        return Some(Finding {
+            file: format!("{prefix}{file}"),
+            ..request.to_finding(line)
+        });
+    }
+    None
+}
+
+/// Returns a request at the first of `errors` in which rustc calls a feature unstable.
+fn request_later_rust(errors: &[CompileError]) -> Option<Finding> {
+    let error = errors.iter().find(|error| {
+        UNSTABLE_CODES.contains(&error.code.as_str())
+            || UNSTABLE_WORDS.iter().any(|it| error.message.contains(it))
+    })?;
+
+    let request = CrateRequest::new("rust", CrateRequest::UNSTABLE);
+    Some(Finding {
+        file: error.file.clone(),
+        ..request.to_finding(error.line)
+    })
 }
 
 /// Returns a request if the `[package]` of `manifest` needs a missing workspace or a later compiler.

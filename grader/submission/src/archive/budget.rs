@@ -17,11 +17,11 @@ pub struct Budget {
     pub files: u64,
     /// The number of bytes that may still be written.
     pub written_bytes: u64,
-    /// The number of archive entries that may still be examined, including skipped entries such as
-    /// the contents of `target/`.
+    /// The number of archive entries that may still be examined. Skipped entries, such as the
+    /// contents of `target/`, do not count.
     pub entries: u64,
     /// The number of bytes that may still be read. The archive files count, and so does the
-    /// decompressed stream of a tar or 7z archive.
+    /// decompressed stream of a tar or 7z archive. This is the only limit on build output.
     pub read_bytes: u64,
 }
 
@@ -32,7 +32,7 @@ impl Default for Budget {
             files: 20_000,
             written_bytes: 256 << 20,
             entries: 200_000,
-            read_bytes: 1 << 30,
+            read_bytes: 32 << 30,
         }
     }
 }
@@ -56,7 +56,7 @@ impl Budget {
         files: 2_000_000,
         written_bytes: 16 << 30,
         entries: 20_000_000,
-        read_bytes: 64 << 30,
+        read_bytes: 1 << 40,
     };
 
     /// Subtracts `amount` from what remains of `limit`.
@@ -92,10 +92,10 @@ impl Limit {
     pub fn describe(self, mut budget: Budget) -> Message {
         let value = *budget.remaining(self);
         match self {
-            Self::Files | Self::Entries => msg!("archive-limit-files", count = value.to_string()),
-            Self::WrittenBytes | Self::ReadBytes => {
-                msg!("archive-limit-bytes", mib = (value >> 20).to_string())
-            }
+            Self::Files => msg!("archive-limit-files", count = value.to_string()),
+            Self::Entries => msg!("archive-limit-entries", count = value.to_string()),
+            Self::WrittenBytes => msg!("archive-limit-bytes", mib = (value >> 20).to_string()),
+            Self::ReadBytes => msg!("archive-limit-read", gib = (value >> 30).to_string()),
         }
     }
 

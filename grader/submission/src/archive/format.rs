@@ -1,6 +1,6 @@
 //! Recognises archives by their contents and their names.
 
-use std::io::{BufRead, BufReader, Read};
+use std::io::{self, BufRead, BufReader, Read};
 use std::path::Path;
 
 use flate2::bufread::GzDecoder;
@@ -114,17 +114,22 @@ pub fn strip_archive_extension(name: &str) -> Option<&str> {
     Some(&name[..name.len() - extension.len()])
 }
 
-fn is_tar(start: &[u8]) -> bool {
+/// Reads as many bytes of `stream` as [`is_tar`] needs, or all if there are fewer.
+pub(super) fn read_tar_start(stream: impl Read) -> io::Result<Vec<u8>> {
+    let mut start = Vec::new();
+    stream.take(TAR_MAGIC_END as u64).read_to_end(&mut start)?;
+    Ok(start)
+}
+
+pub(super) fn is_tar(start: &[u8]) -> bool {
     start
         .get(..TAR_MAGIC_END)
         .is_some_and(|header| header.ends_with(b"ustar"))
 }
 
 /// Returns whether the gzip file that begins with `start` is intact there, and has no tar header.
-pub(super) fn may_be_gzip_without_tar(start: &[u8]) -> bool {
-    let mut header = Vec::new();
-    let mut contents = GzDecoder::new(start).take(TAR_MAGIC_END as u64);
-    contents.read_to_end(&mut header).is_ok() && !is_tar(&header)
+fn may_be_gzip_without_tar(start: &[u8]) -> bool {
+    read_tar_start(GzDecoder::new(start)).is_ok_and(|header| !is_tar(&header))
 }
 
 /// Returns whether the zip that begins with `start` is a document.

@@ -1,27 +1,32 @@
 //! Extracts files whose names and sizes are known beforehand, as those of a git commit are. The rules
 //! and the limits are those of an archive.
 
-use std::io::Read;
+use std::io::{self, Read};
 use std::path::Path;
 
 use super::{ArchiveError, Budget, Extractor, Limit, Selection, is_generated};
 
-/// Returns the `files` that belong in `destination`, which leaves out build output. `describe` gives
-/// the name and the size in bytes of a file.
+/// Returns the `listed` files that belong in `destination`, which leaves out build output. `describe`
+/// gives the name and the size in bytes of a file.
 ///
 /// # Errors
 ///
-/// Fails if the files exceed a limit of an upload.
+/// Fails if the files exceed a limit of an upload, or if the list cannot be read.
 pub fn select_listed<File>(
-    mut files: Vec<File>,
+    listed: impl Iterator<Item = io::Result<File>>,
     destination: &Path,
     describe: impl Fn(&File) -> (&Path, u64),
 ) -> Result<Vec<File>, ArchiveError> {
     let mut budget = Budget::default();
-    for file in &files {
-        budget.spend(Limit::Entries, 1, describe(file).0)?;
+    let mut files = Vec::new();
+    for file in listed {
+        let file = file?;
+        let (name, _) = describe(&file);
+        if !is_generated(destination, name) {
+            budget.spend(Limit::Entries, 1, name)?;
+            files.push(file);
+        }
     }
-    files.retain(|file| !is_generated(destination, describe(file).0));
 
     // The error names the largest file.
     files.sort_by_key(|file| describe(file).1);

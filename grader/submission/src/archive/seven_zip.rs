@@ -42,7 +42,7 @@ impl Extractor<'_> {
         content: &mut dyn Read,
     ) -> Result<(), ArchiveError> {
         let name = PathBuf::from(entry.name.replace('\\', "/"));
-        self.budget.spend(Limit::Entries, 1, &name)?;
+        self.count_entry(&name)?;
         self.budget.spend(Limit::ReadBytes, entry.size, &name)?;
 
         if !entry.is_directory {

@@ -5,14 +5,14 @@
 
 use std::collections::BTreeMap;
 
-use super::read::{LoadLimits, LoadOutcome, report_unreadable_manifest};
-use super::{is_untouched_starter, starters};
+use super::is_untouched_starter;
+use super::read::{LoadLimits, LoadOutcome, note_build_script, report_unreadable_manifest};
 use crate::completion::is_outside_build;
-use crate::file::{decode, normalize_text};
-use crate::locate::{Folder, LoadError};
+use crate::file::{decode, decode_manifest, normalize_text};
+use crate::locate::{self, Folder, LoadError};
 use crate::sources::{Sources, file_name, note};
 use crate::{student_manifest, targets};
-use moulinette_course::manifest::CargoManifest;
+use moulinette_course::manifest::{BUILD_SCRIPT, CargoManifest};
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
@@ -87,6 +87,9 @@ pub(super) fn read(
     for (path, file) in placed {
         add(&mut sources, path, file);
     }
+    if let Some(script) = find_build_script(&files, &places) {
+        note_build_script(&mut sources, script, exercise);
+    }
 
     // If the student moved a program into `src/bin`, the starter must not supply its own copy.
     replace_moved_programs(&mut sources, exercise);
@@ -102,6 +105,16 @@ pub(super) fn read(
     // Tell the student about the files that could not be placed, and so are not graded.
     report_unknown(&mut sources, &files, &places, exercise);
     Ok(Some(LoadOutcome::Received(sources)))
+}
+
+/// Returns the contents of the build script among `files`. By its place in `places`, a loose
+/// `build.rs` may be a module instead.
+fn find_build_script<'f>(files: &'f [File], places: &[Place]) -> Option<&'f [u8]> {
+    let (script, _) = files.iter().zip(places).find(|(file, place)| match place {
+        Place::At(path) => path == BUILD_SCRIPT,
+        Place::AnyOf(_) | Place::Unknown => file.path == BUILD_SCRIPT,
+    })?;
+    script.contents.as_deref().ok()
 }
 
 /// Returns whether any of the uploaded `files` is Rust code that may belong to the library or a
@@ -372,7 +385,7 @@ fn replaces(file: &File, other: &File, path: &str, exercise: &Exercise) -> bool 
         let as_crate = [(path.to_owned(), file.text().to_owned())].into();
         is_untouched_starter(&as_crate, exercise)
     };
-    is_starter(other) && !is_starter(file) && starters::may_be_handed_in(&file.name)
+    is_starter(other) && !is_starter(file) && !locate::is_spare_copy(&file.name)
 }
 
 /// Returns the message that the uploaded file `name` fits each of the `paths`.
@@ -406,7 +419,12 @@ fn add(sources: &mut Sources, path: &str, file: &File) {
         }
     };
     if path == student_manifest::FILE {
-        sources.manifest = Some(String::from_utf8_lossy(bytes).into_owned());
+        match decode_manifest(bytes) {
+            Ok(text) => sources.manifest = Some(text),
+            Err(error) => {
+                sources.skipped.insert(path, error.into_message());
+            }
+        }
     } else if !file.is_rust() {
         sources.assets.insert(path, bytes.clone());
     } else {

@@ -3,24 +3,32 @@
 //! Only the compiler knows which files a crate consists of, because macros can declare modules.
 //! This module loads a superset: every file whose name occurs in a file that is already loaded.
 //! Apart from the entry file, a file that cannot be loaded matters only if the build needs it.
+//!
+//! A file is also loaded under each name that the code writes in another case, so `mod clock;` finds
+//! `Clock.rs`.
 
 use std::cell::OnceCell;
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use crate::file::{FileError, decode, normalize_text, read_inside};
+use crate::file::{FileError, decode, decode_manifest, normalize_text, read_inside};
 use crate::locate::LoadError;
 use crate::sources::{Sources, file_name, note, words};
 use crate::student_manifest::{self, StudentManifest};
 use crate::targets::{self, PROGRAMS_FOLDER, Targets};
 use crate::{is_host_fault, modules};
 use moulinette_course::manifest::BUILD_SCRIPT;
+use moulinette_course::rust::module_files::other_module_file;
 use moulinette_model::clutter;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 use moulinette_model::verdict::{Finding, NO_ENTRY_FILE};
+
+mod spellings;
+
+use spellings::Spellings;
 
 /// The result of reading one exercise.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
@@ -99,12 +107,9 @@ pub(super) fn exercise(
 
         return reader.finish(|_| LoadOutcome::Malformed(vec![finding]));
     }
-    // A submission's build script is never run. Record the script as skipped, which the student is
-    // told only if the build needs it. That is unnecessary if the exercise sets `generated`,
-    // because the reference's build script then supplies the outputs.
-    if !exercise.generated && folder.join(BUILD_SCRIPT).exists() {
-        let skipped = &mut reader.sources.skipped;
-        skipped.insert(BUILD_SCRIPT.to_owned(), msg!("files-build-script"));
+
+    if let Ok(script) = reader.read_file(BUILD_SCRIPT) {
+        note_build_script(&mut reader.sources, &script, exercise);
     }
 
     // The candidates are the paths at which a library or a program may have its root file. All are
@@ -149,6 +154,16 @@ pub(super) fn exercise(
     reader.finish(LoadOutcome::Received)
 }
 
+/// Records in `sources` that their build `script` is not run, unless it is the starter's script.
+pub(super) fn note_build_script(sources: &mut Sources, script: &[u8], exercise: &Exercise) {
+    let to_text = |bytes: &[u8]| normalize_text(&String::from_utf8_lossy(bytes));
+    let original = exercise.starter.files.get(BUILD_SCRIPT);
+    if original.is_none_or(|original| to_text(original) != to_text(script)) {
+        let reason = msg!("files-build-script");
+        sources.skipped.insert(BUILD_SCRIPT.to_owned(), reason);
+    }
+}
+
 /// Returns the finding that refuses an exercise whose Cargo.toml cannot be read. Building without
 /// the manifest would overlook any mistake in it.
 pub(super) fn report_unreadable_manifest(reason: Message) -> Finding {
@@ -170,10 +185,12 @@ pub(super) fn find_workspace<'f>(
 }
 
 /// A file or folder that was found in an exercise's folder.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Listed {
-    /// The path, relative to the exercise's folder.
+    /// The path by which the code finds the entry, relative to the exercise's folder.
     path: String,
+    /// The real path, which differs from `path` at most in case.
+    on_disk: String,
     is_dir: bool,
 }
 
@@ -189,6 +206,7 @@ struct Reader<'a> {
     /// The words on the source lines that contain a string literal. Any of these words may be part
     /// of the path of an included file.
     quoted_words: HashSet<String>,
+    spellings: Spellings,
     loaded_bytes: u64,
     listed_entries: usize,
     /// The first read that failed because of the host.
@@ -204,6 +222,7 @@ impl<'a> Reader<'a> {
             // No code needs to mention `src/` or `mod.rs`.
             words: HashSet::from(["src".to_owned(), "mod".to_owned()]),
             quoted_words: HashSet::new(),
+            spellings: Spellings::new(),
             loaded_bytes: 0,
             listed_entries: 0,
             fault: OnceCell::new(),
@@ -247,7 +266,7 @@ impl<'a> Reader<'a> {
     fn load_manifests(&mut self) -> Result<(), FileError> {
         match self.read_file(student_manifest::FILE) {
             Ok(bytes) => {
-                let manifest = String::from_utf8_lossy(&bytes).into_owned();
+                let manifest = decode_manifest(&bytes)?;
                 self.load_workspace_and_lockfile(&manifest);
                 self.sources.manifest = Some(manifest);
             }
@@ -289,7 +308,7 @@ impl<'a> Reader<'a> {
     fn load_existing(&mut self, paths: &[String]) {
         for path in paths {
             match self.folder.join(path).symlink_metadata() {
-                Ok(_) => self.load(path),
+                Ok(_) => self.load(path, path),
                 Err(error) => self.record_host_fault(path, &error),
             }
         }
@@ -305,7 +324,7 @@ impl<'a> Reader<'a> {
         }
 
         let mut roots = Vec::new();
-        for Listed { path, is_dir } in self.list(PROGRAMS_FOLDER) {
+        for Listed { path, is_dir, .. } in self.list(PROGRAMS_FOLDER, PROGRAMS_FOLDER) {
             if is_dir {
                 roots.push(format!("{path}/main.rs"));
             } else if path.ends_with(".rs") && !file_name(&path).starts_with('.') {
@@ -325,27 +344,45 @@ impl<'a> Reader<'a> {
             self.add_words(path);
         }
 
-        let mut not_yet_named = self.list("");
+        let mut listed = self.list("", "");
+        let mut visited = HashSet::new();
         loop {
-            let named: Vec<Listed> = not_yet_named
-                .extract_if(.., |listed| self.is_named(&listed.path, listed.is_dir))
-                .collect();
+            let mut named = Vec::from_iter(listed.iter().flat_map(|it| self.find_names(it)));
+            named.retain(|it| visited.insert(it.path.clone()));
             if named.is_empty() {
                 break;
             }
 
-            for Listed { path, is_dir } in named {
-                let depth = path.matches('/').count();
-                if !is_dir {
-                    self.load(&path);
+            for entry in named {
+                let depth = entry.path.matches('/').count();
+                if !entry.is_dir {
+                    self.load(&entry.path, &entry.on_disk);
                 } else if depth <= self.limits.depth {
-                    not_yet_named.extend(self.list(&path));
+                    listed.extend(self.list(&entry.path, &entry.on_disk));
                 }
             }
         }
+    }
 
-        // Record the files that differ from a named module only in case, such as `Clock.rs`.
-        self.note_wrong_case(not_yet_named);
+    /// Returns `entry` under each path by which the loaded code may refer to it.
+    fn find_names(&self, entry: &Listed) -> Vec<Listed> {
+        let mut named = Vec::new();
+        if self.is_named(&entry.path, entry.is_dir) {
+            named.push(entry.clone());
+        }
+
+        let exists = |path: &str| self.folder.join(path).exists();
+        for name in self.spellings.list_others(file_name(&entry.path)) {
+            // Work from Linux may have the very file beside a leftover in another case.
+            let path = format!("{}{name}", modules::parent(&entry.path));
+            if !exists(&path) && !other_module_file(&path).is_some_and(|it| exists(&it)) {
+                named.push(Listed {
+                    path,
+                    ..entry.clone()
+                });
+            }
+        }
+        named
     }
 
     fn add_words(&mut self, text: &str) {
@@ -382,10 +419,11 @@ impl<'a> Reader<'a> {
     /// Returns the files and subfolders directly in `folder`, sorted, up to [`MAX_ENTRIES`]. Names
     /// that are not printable text are left out.
     ///
-    /// `folder` and the returned paths are relative to the exercise's folder. The limit applies to
-    /// all calls together. An error ends the list, and is recorded if the host is to blame.
-    fn list(&mut self, folder: &str) -> Vec<Listed> {
-        let entries = match fs::read_dir(self.folder.join(folder)) {
+    /// `on_disk` is the folder's real path. All paths are relative to the exercise's folder. The
+    /// limit applies to all calls together. An error ends the list, and is recorded if the host is to
+    /// blame.
+    fn list(&mut self, folder: &str, on_disk: &str) -> Vec<Listed> {
+        let entries = match fs::read_dir(self.folder.join(on_disk)) {
             Ok(entries) => entries,
             Err(error) => {
                 self.record_host_fault(folder, &error);
@@ -404,11 +442,12 @@ impl<'a> Reader<'a> {
             };
             self.listed_entries += 1;
 
-            if let Some(path) = Path::new(folder).join(entry.file_name()).to_str()
-                && !path.contains(char::is_control)
+            if let Some(name) = entry.file_name().to_str()
+                && !name.contains(char::is_control)
             {
                 listed.push(Listed {
-                    path: path.to_owned(),
+                    path: Path::new(folder).join(name).display().to_string(),
+                    on_disk: Path::new(on_disk).join(name).display().to_string(),
                     is_dir: entry.file_type().is_ok_and(|kind| kind.is_dir()),
                 });
             }
@@ -418,49 +457,25 @@ impl<'a> Reader<'a> {
         listed
     }
 
-    /// Records the modules that only a case-insensitive file system finds, as on macOS and Windows.
-    ///
-    /// With `mod clock;` and a file `src/Clock.rs`, the path `src/clock.rs` is marked as skipped.
-    /// `unnamed` lists the files that were not loaded, because no loaded file refers to them.
-    fn note_wrong_case(&mut self, unnamed: Vec<Listed>) {
-        let mut paths: Vec<String> = self.sources.files.keys().cloned().collect();
-        paths.extend(unnamed.into_iter().map(|listed| listed.path));
-
-        for path in paths {
-            let lower = path.to_ascii_lowercase();
-            let is_missing_module = lower != path
-                && lower.ends_with(".rs")
-                && self.is_named(&lower, false)
-                && !self.sources.files.contains_key(&lower);
-            if is_missing_module && self.can_record_skipped() {
-                let reason = msg!("files-case", path = path, lower = lower.as_str());
-                self.sources.skipped.entry(lower).or_insert(reason);
-            }
-        }
-    }
-
-    fn can_record_skipped(&self) -> bool {
-        self.sources.skipped.len() < self.limits.files
-    }
-
-    /// Loads a file unless it is loaded already. If that fails, records the reason.
-    fn load(&mut self, path: &str) {
+    /// Loads the file `on_disk` as `path`, unless that path is loaded already. If that fails, records
+    /// the reason.
+    fn load(&mut self, path: &str, on_disk: &str) {
         if self.sources.files.contains_key(path) || self.sources.assets.contains_key(path) {
             return;
         }
 
-        if let Err(error) = self.try_load(path)
-            && self.can_record_skipped()
+        if let Err(error) = self.try_load(path, on_disk)
+            && self.sources.skipped.len() < self.limits.files
         {
             let reason = error.into_message();
             self.sources.skipped.insert(path.to_owned(), reason);
         }
     }
 
-    /// Adds the file at `path` to the sources, as code or as an asset. The words in a Rust file are
-    /// recorded too, because they may name further files to load, as in `mod clock;`.
-    fn try_load(&mut self, path: &str) -> Result<(), FileError> {
-        let bytes = self.read_file(path)?;
+    /// Adds the file `on_disk` to the sources at `path`, as code or as an asset. The words in a Rust
+    /// file are recorded too, because they may name further files to load, as in `mod clock;`.
+    fn try_load(&mut self, path: &str, on_disk: &str) -> Result<(), FileError> {
+        let bytes = self.read_file(on_disk)?;
         self.reserve(bytes.len() as u64)?;
 
         if !path.ends_with(".rs") {
@@ -470,6 +485,7 @@ impl<'a> Reader<'a> {
 
         let text = decode(&bytes)?;
         self.add_words(text);
+        self.spellings.add_code(text);
         for line in text.lines() {
             if line.contains('"') {
                 self.quoted_words.extend(words(line).map(str::to_owned));
@@ -507,9 +523,9 @@ impl<'a> Reader<'a> {
             }
         }
 
-        let mut listed = self.list("");
+        let mut listed = self.list("", "");
         if !self.folder.join("src").is_symlink() {
-            listed.extend(self.list("src"));
+            listed.extend(self.list("src", "src"));
         }
         let rust_files: Vec<String> = listed
             .into_iter()

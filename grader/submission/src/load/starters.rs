@@ -28,9 +28,7 @@ pub(super) fn prefer_packed_work(
                 LoadOutcome::Received(sources) if sources.is_starter(exercise) => {
                     starters.push(folder.name.as_str());
                 }
-                LoadOutcome::Received(_) => {
-                    has_packed_work |= folder.archived && may_be_handed_in(&folder.name);
-                }
+                LoadOutcome::Received(_) => has_packed_work |= folder.archived,
                 LoadOutcome::Malformed(_) => {}
             }
         }
@@ -41,10 +39,4 @@ pub(super) fn prefer_packed_work(
         }
     }
     Ok(())
-}
-
-/// Returns whether `path`, in an upload, is named neither like a backup nor like a solution that the
-/// course has published.
-pub(super) fn may_be_handed_in(path: &str) -> bool {
-    !locate::is_spare_copy(path) && !locate::has_solution_word(path)
 }

@@ -21,11 +21,6 @@ const SOLUTION_WORDS: &str = "solution solutions reference correction correction
 const EXAMPLE_WORDS: &str = "lecture lectures example examples demo demos \
     exemple exemples démo démos amphi";
 
-/// Returns whether `path` has a word that suggests a published solution.
-pub(crate) fn has_solution_word(path: &str) -> bool {
-    has_word(path, SOLUTION_WORDS, &[])
-}
-
 /// Returns whether the path of `folder` suggests a published solution of `exercise`.
 pub(super) fn is_named_like_solution(folder: &Folder, exercise: &Exercise) -> bool {
     let own_words = list_own_words(&exercise.id, Some(exercise));

@@ -261,7 +261,7 @@ fn each_limit_stops_extraction_and_build_output_is_not_written() {
     let enough = Budget {
         files: 3,
         written_bytes: CODE.len() as u64,
-        entries: 2,
+        entries: 1,
         read_bytes: 4096,
     };
 
@@ -277,7 +277,7 @@ fn each_limit_stops_extraction_and_build_output_is_not_written() {
                 ..enough
             },
             Budget {
-                entries: 1,
+                entries: 0,
                 ..enough
             },
             Budget {
@@ -291,6 +291,31 @@ fn each_limit_stops_extraction_and_build_output_is_not_written() {
             );
         }
     }
+}
+
+#[test]
+fn an_inner_archive_counts_as_written_only_beyond_the_size_of_the_outer() {
+    let extract = |inner: &[u8]| {
+        let mut writer = zip::ZipWriter::new(Cursor::new(Vec::new()));
+        let options = SimpleFileOptions::default();
+        writer.start_file("hw.zip", options).unwrap();
+        writer.write_all(inner).unwrap();
+        let root = folder(&[("a", &writer.finish().unwrap().into_inner())]);
+
+        let mut budget = Budget {
+            written_bytes: 100,
+            ..Budget::default()
+        };
+        archive::extract(&root.path().join("a"), folder(&[]).path(), &mut budget)
+    };
+
+    let numbers = String::from_iter((0..2000_u32).map(|it| it.pow(2).to_string()));
+    assert_eq!(
+        extract(&zip(&[("target/debug/a", numbers.as_bytes())])).unwrap(),
+        0
+    );
+    let padded = extract(&[0; 10_000]);
+    assert!(matches!(padded, Err(ArchiveError::TooLarge { .. })));
 }
 
 #[test]

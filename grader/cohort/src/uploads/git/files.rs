@@ -59,13 +59,8 @@ pub(crate) fn export(
 ) -> Result<Option<Remark>, ExportError> {
     let listing = Git::local(copy).run(&["ls-tree", "-r", "-z", "--long", hash], LOCAL_LIMIT)?;
 
-    // One entry too many shows that the limit is exceeded.
-    let max_entries = Budget::default().entries as usize + 1;
-    let mut entries = Vec::new();
-    for line in BufReader::new(listing).split(0).take(max_entries) {
-        entries.extend(parse_entry(&line?));
-    }
-
+    let lines = BufReader::new(listing).split(0);
+    let entries = lines.filter_map(|line| line.map(|it| parse_entry(&it)).transpose());
     let mut files = archive::select_listed(entries, destination, |it| (&it.path, it.size))?;
     let is_pointer = |it: &mut Entry| [LINK_MODE, SUBMODULE_MODE].contains(&it.mode.as_str());
     let mut pointers = Vec::from_iter(files.extract_if(.., is_pointer));

@@ -191,15 +191,28 @@ fn a_document_is_no_archive() {
 fn a_container_that_is_not_opened_is_named_without_advice_on_folders() {
     let mut header = tar::Header::new_gnu();
     header.set_path("ex00/perf.data").unwrap();
-    header.set_size(2 << 30);
+    header.set_size(33 << 30);
     header.set_cksum();
 
     for (bytes, cause) in [
         (&b"Rar!\x1a\x07\x00"[..], "the format rar is not supported"),
         (
             header.as_bytes(),
-            "with `ex00/perf.data`, the upload exceeds the limit of 1024 MiB",
+            "with `ex00/perf.data`, the upload exceeds the limit of 32 GiB to read",
         ),
+        (
+            include_bytes!("containers/lzma.zip"),
+            "a method that is not supported",
+        ),
+        (
+            include_bytes!("containers/ppmd.7z"),
+            "a method that is not supported",
+        ),
+        (
+            include_bytes!("containers/large-dictionary.tar.xz"),
+            "the limit of 300 MiB of memory",
+        ),
+        (include_bytes!("containers/no-tar.xz"), "not a .zip"),
     ] {
         let (_dir, input) = open(&[("ada/work", bytes)]);
 
@@ -321,8 +334,9 @@ fn work_in_an_archive_counts_in_place_of_a_starter() {
         (first_code(&graded), Vec::from_iter(in_class))
     };
 
-    assert_eq!(read("hw.zip"), (CODE.to_owned(), vec![CODE.to_owned()]));
-    assert_eq!(read("solutions.zip").0, "// To do.");
+    for archive in ["hw.zip", "solution.zip", "corrigé.zip"] {
+        assert_eq!(read(archive), (CODE.to_owned(), vec![CODE.to_owned()]));
+    }
 }
 
 #[test]

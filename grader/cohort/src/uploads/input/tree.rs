@@ -325,7 +325,14 @@ fn copy_within_budget(
     budget: &mut Budget,
 ) -> Result<(), ArchiveError> {
     let name = Path::new(target.file_name().unwrap_or_default());
-    budget.spend(Limit::WrittenBytes, fs::metadata(source)?.len(), name)?;
+
+    // An archive may hold build output. Its other files count when it is opened.
+    let limit = if archive::is_archive(source) {
+        Limit::ReadBytes
+    } else {
+        Limit::WrittenBytes
+    };
+    budget.spend(limit, fs::metadata(source)?.len(), name)?;
     fs::copy(source, target)?;
     Ok(())
 }

@@ -6,6 +6,7 @@
 //! never guessed.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
 use super::files::{File, moved_program};
 use crate::cfg::Cfg;
@@ -67,6 +68,11 @@ fn choose(file: &File, files: &[File], paths: &BTreeSet<String>, exercise: &Exer
 
     // A path fits if it ends with the uploaded path: `iter.rs` fits `src/list/iter.rs`.
     let mut candidates: Vec<&String> = paths.iter().filter(|path| fits(file, path)).collect();
+    if candidates.is_empty() {
+        let is_taken = |path: &str| files.iter().any(|other| fits(other, path));
+        let similar = paths.iter().filter(|path| fits_in_any_case(file, path));
+        candidates.extend(similar.filter(|path| !is_taken(path)));
+    }
 
     let equals_starter_at = |path: &str| {
         let original = starter.files.get(path);
@@ -116,6 +122,16 @@ fn fits(file: &File, path: &str) -> bool {
         return file.path == path;
     }
     folders_before(file, path).is_some()
+}
+
+/// Like [`fits`], on a file system that ignores case, as on Windows and macOS.
+fn fits_in_any_case(file: &File, path: &str) -> bool {
+    let uploaded = file.path.to_lowercase();
+    let path = path.to_lowercase();
+    if file.is_at_crate_path {
+        return uploaded == path;
+    }
+    Path::new(&path).ends_with(uploaded.trim_start_matches("src/"))
 }
 
 /// If `path` ends with the uploaded path of `file`, returns the folders before that end. For
@@ -237,7 +253,8 @@ fn missing_modules(files: &[File], places: &[Place], exercise: &Exercise) -> Vec
 fn choose_module_file<'c>(candidates: &'c [String], files: &[File]) -> Option<&'c String> {
     for candidate in candidates {
         let name = file_name(candidate);
-        if files.iter().any(|file| file_name(&file.path) == name) {
+        let has_name = |file: &File| file_name(&file.path).eq_ignore_ascii_case(name);
+        if files.iter().any(has_name) {
             return Some(candidate);
         }
     }
@@ -261,7 +278,8 @@ fn quoted_files(files: &[File], places: &[Place]) -> Vec<String> {
     let mut paths = Vec::new();
     for (file, place) in files.iter().zip(places) {
         if *place == Place::Unknown {
-            paths.extend(quoted.iter().filter(|path| fits(file, path)).cloned());
+            let fitting = quoted.iter().filter(|path| fits_in_any_case(file, path));
+            paths.extend(fitting.cloned());
         }
     }
     paths

@@ -85,24 +85,46 @@ fn named_files_are_loaded_or_skipped_with_a_reason() {
 }
 
 #[test]
-fn a_module_file_in_the_wrong_case_is_explained() {
+fn a_file_is_found_in_any_case() {
+    let code = b"mod clock; mod error; use error::Error; mod Heap; mod net; mod tree;
+        const DATA: &str = include_str!(\"../Data/words.txt\");";
     let root = tree(&[
-        ("src/lib.rs", b"mod clock; mod error; pub use error::Error;"),
-        ("src/Clock.rs", b""),
-        ("src/Error.rs", b""),
+        ("src/lib.rs", code),
+        ("src/Clock.rs", b"mod tick;"),
+        ("src/CLOCK/Tick.RS", b"// tick"),
+        ("src/Error.rs", b"// error"),
+        ("src/heap.rs", b"// heap"),
+        ("src/Net/Mod.rs", b"// net"),
+        ("src/tree/mod.rs", b"// tree"),
+        ("src/Tree.rs", b"// A leftover."),
         ("src/Draft.rs", b""),
+        ("data/Words.txt", b"words"),
     ]);
-    let skipped = load(root.path()).expect("loaded").skipped;
+    let sources = load(root.path()).expect("loaded");
 
-    assert_eq!(
-        Vec::from_iter(skipped.keys()),
-        ["src/clock.rs", "src/error.rs"]
-    );
-    assert!(
-        skipped["src/clock.rs"]
-            .text
-            .contains("rename `src/Clock.rs`")
-    );
+    for (path, text) in [
+        ("src/clock.rs", "mod tick;"),
+        ("src/clock/tick.rs", "// tick"),
+        ("src/error.rs", "// error"),
+        ("src/Heap.rs", "// heap"),
+        ("src/net/mod.rs", "// net"),
+        ("src/tree/mod.rs", "// tree"),
+    ] {
+        assert_eq!(sources.files[path], text);
+    }
+    assert_eq!(sources.assets["Data/words.txt"], b"words");
+    for path in ["src/tree.rs", "src/draft.rs", "src/Draft.rs"] {
+        assert!(!sources.files.contains_key(path), "{path}");
+    }
+}
+
+#[test]
+fn a_manifest_in_utf16_is_refused_for_its_encoding() {
+    let root = tree(&[("src/lib.rs", b""), ("Cargo.toml", b"\xff\xfe[\0p\0")]);
+
+    let reason = load(root.path()).expect_err("refused");
+
+    assert!(reason.contains("save the file as UTF-8"), "{reason}");
 }
 
 #[test]

@@ -1,0 +1,51 @@
+//! Finds the names under which code looks for a file on Windows and macOS, which ignore case.
+
+use std::collections::{BTreeSet, HashMap};
+
+use crate::sources::words;
+
+/// The most spellings that are kept of one name. Each may load a file again.
+const MAX_SPELLINGS: usize = 4;
+
+/// The names of files and folders as some code writes them, by their lower-case form.
+pub(super) struct Spellings(HashMap<String, BTreeSet<String>>);
+
+impl Spellings {
+    pub(super) fn new() -> Self {
+        let mut spellings = Self(HashMap::new());
+        spellings.add("mod.rs");
+        spellings
+    }
+
+    /// Adds the names that `code` declares as modules, or has in a string that may be a file's path.
+    pub(super) fn add_code(&mut self, code: &str) {
+        let mut previous = "";
+        for word in words(code) {
+            if previous == "mod" {
+                self.add(word);
+                self.add(&format!("{word}.rs"));
+            }
+            previous = word;
+        }
+
+        for line in code.lines() {
+            let strings = line.split('"').skip(1).step_by(2);
+            for path in strings.filter(|text| text.contains('.')) {
+                path.split('/').for_each(|name| self.add(name));
+            }
+        }
+    }
+
+    fn add(&mut self, name: &str) {
+        let spellings = self.0.entry(name.to_lowercase()).or_default();
+        if spellings.len() < MAX_SPELLINGS {
+            spellings.insert(name.to_owned());
+        }
+    }
+
+    /// Returns the names in the code that differ from `name` only in case.
+    pub(super) fn list_others(&self, name: &str) -> impl Iterator<Item = &String> {
+        let spellings = self.0.get(&name.to_lowercase()).into_iter().flatten();
+        spellings.filter(move |it| *it != name)
+    }
+}
