@@ -1,12 +1,16 @@
 //! Tables of students, as instructors, spreadsheets and LMSs save them.
 
-use std::io;
+use std::{fmt, io};
 
 use unicode_normalization::UnicodeNormalization;
 
+mod cell;
 mod delimited;
-mod formats;
+mod grid;
+mod ods;
 mod workbook;
+mod xls;
+mod xlsx;
 
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 
@@ -21,7 +25,22 @@ pub enum SheetError {
     #[error(
         "cannot read it as a workbook ({0}); save it as `.xlsx`, `.ods` or CSV, without a password"
     )]
-    Workbook(#[from] calamine::Error),
+    Workbook(String),
+    #[error("the format `.xlsb` is not supported; save it as `.xlsx`, `.ods` or CSV")]
+    BinaryWorkbook,
+    #[error(
+        "it has more than {} cells, with the empty ones between them; delete the cells that are far \
+         from the table",
+        grid::MAX_CELLS
+    )]
+    TooManyCells,
+    #[error("the cell {cell} has the error value `{text}`; correct the formula, or empty the cell")]
+    ErrorValue { cell: String, text: String },
+    #[error(
+        "the cell {cell} has a formula without a stored value; open the file in a spreadsheet, and \
+         save it again"
+    )]
+    Uncomputed { cell: String },
     #[error(
         "the sheets `{}` each list students; put all students on one sheet, and hide or delete the \
          others",
@@ -38,6 +57,12 @@ pub enum SheetError {
     UnclosedQuote { line: u64 },
     #[error(transparent)]
     Csv(#[from] csv::Error),
+}
+
+impl SheetError {
+    fn workbook(reason: impl fmt::Display) -> Self {
+        Self::Workbook(reason.to_string())
+    }
 }
 
 /// Returns the number of known headings among some cells, or 0 if the cells cannot be the headings
@@ -80,6 +105,8 @@ pub(crate) struct Sheet {
     pub(crate) lines: Vec<Vec<String>>,
     /// For each of `lines`, its line number in the file, from 1.
     pub(crate) line_numbers: Vec<u64>,
+    /// For each heading, the index of its column in the file. A workbook's empty columns are left out.
+    pub(crate) file_columns: Vec<usize>,
     pub(crate) delimiter: u8,
     /// Whether a copy starts with a byte order mark, which Excel needs to read UTF-8.
     has_bom: bool,
@@ -92,31 +119,46 @@ impl Sheet {
     /// empty rows and repeated headings are left out, and a short line is padded with empty cells.
     pub(crate) fn parse(bytes: &[u8], count_headings: CountHeadings) -> Result<Self, SheetError> {
         if workbook::is_workbook(bytes) {
-            let rows = workbook::read_rows(bytes, count_headings)?;
-            return Self::from_rows(rows, count_headings);
+            let (file_columns, rows) = workbook::read_rows(bytes, count_headings)?;
+            return Self::from_rows(rows, file_columns, count_headings);
         }
 
         let text = delimited::decode(bytes)?;
         let delimiter = delimited::find_delimiter(&text, count_headings);
         let rows = delimited::read_rows(&text, delimiter)?;
 
+        let width = rows.iter().map(|row| row.cells.len()).max();
+        let file_columns = Vec::from_iter(0..width.unwrap_or(0));
+
         let is_plain_utf8 = bytes == text.as_bytes();
         Ok(Self {
             delimiter,
             has_bom: !is_plain_utf8,
-            ..Self::from_rows(rows, count_headings)?
+            ..Self::from_rows(rows, file_columns, count_headings)?
         })
     }
 
-    /// Fails if there are no `rows`, or if a row has text beyond the last heading.
-    fn from_rows(rows: Vec<Row>, count_headings: CountHeadings) -> Result<Self, SheetError> {
+    /// Fails if there are no `rows`, if a heading has no value, or if a row has text beyond the last
+    /// heading. `file_columns` has the index in the file of each cell of the longest row.
+    fn from_rows(
+        rows: Vec<Row>,
+        mut file_columns: Vec<usize>,
+        count_headings: CountHeadings,
+    ) -> Result<Self, SheetError> {
         let (title_rows, _) = find_headings(&rows, count_headings);
         let mut rows = rows.into_iter().skip(title_rows);
 
+        let header = rows.next().ok_or(SheetError::Empty)?;
+        file_columns.truncate(header.cells.len());
+        for (heading, &column) in header.cells.iter().zip(&file_columns) {
+            require_value(heading, header.number, column)?;
+        }
+
         let mut sheet = Self {
-            header: rows.next().ok_or(SheetError::Empty)?.cells,
+            header: header.cells,
             lines: Vec::new(),
             line_numbers: Vec::new(),
+            file_columns,
             delimiter: b',',
             has_bom: true,
         };
@@ -151,11 +193,21 @@ impl Sheet {
         }
     }
 
+    /// Fails at the first cell of `column` that is an error value, or a formula without a value.
+    pub(crate) fn require_values(&self, column: usize) -> Result<(), SheetError> {
+        for (line, &number) in self.lines.iter().zip(&self.line_numbers) {
+            require_value(&line[column], number, self.file_columns[column])?;
+        }
+        Ok(())
+    }
+
     /// Appends an empty column, and returns its index.
     pub(crate) fn add_column(&mut self, title: &str) -> usize {
         for line in &mut self.lines {
             line.push(String::new());
         }
+        let last = self.file_columns.iter().max();
+        self.file_columns.push(last.map_or(0, |last| last + 1));
         self.header.push(title.to_owned());
         self.header.len() - 1
     }
@@ -163,6 +215,7 @@ impl Sheet {
     /// Keeps only these columns, in this order.
     pub(crate) fn select(&mut self, columns: &[usize]) {
         self.header = pick_cells(&self.header, columns);
+        self.file_columns = pick_cells(&self.file_columns, columns);
         for line in &mut self.lines {
             *line = pick_cells(line, columns);
         }
@@ -197,7 +250,34 @@ impl Sheet {
     }
 }
 
-fn pick_cells(line: &[String], columns: &[usize]) -> Vec<String> {
+/// Fails if `text` is an error value, or stands for a formula without a value. Its cell is in the
+/// line `number`, from 1, and in the `column`, from 0.
+fn require_value(text: &str, number: u64, column: usize) -> Result<(), SheetError> {
+    let text = text.trim();
+    if !cell::is_error_value(text) {
+        return Ok(());
+    }
+
+    let cell = format!("{}{number}", name_column(column));
+    if text == cell::UNCOMPUTED {
+        return Err(SheetError::Uncomputed { cell });
+    }
+    let text = text.to_owned();
+    Err(SheetError::ErrorValue { cell, text })
+}
+
+/// Returns the letters by which a spreadsheet names the column at `index`, such as `A` or `BZ`.
+pub(crate) fn name_column(index: usize) -> String {
+    const LETTERS: usize = 26;
+
+    let last = char::from(b'A' + (index % LETTERS) as u8);
+    match (index / LETTERS).checked_sub(1) {
+        Some(before) => format!("{}{last}", name_column(before)),
+        None => last.to_string(),
+    }
+}
+
+fn pick_cells<Cell: Clone>(line: &[Cell], columns: &[usize]) -> Vec<Cell> {
     columns.iter().map(|&column| line[column].clone()).collect()
 }
 

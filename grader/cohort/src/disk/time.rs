@@ -6,35 +6,15 @@ use jiff::Timestamp;
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
 
-const FRENCH_MONTHS: [&str; 12] = [
-    "janvier",
-    "février",
-    "mars",
-    "avril",
-    "mai",
-    "juin",
-    "juillet",
-    "août",
-    "septembre",
-    "octobre",
-    "novembre",
-    "décembre",
-];
+mod written;
+
+pub(crate) use written::Order;
+use written::Written;
 
 /// The most by which the zone of a Moodle server is assumed to differ from the course's zone.
 pub(crate) const MAX_ZONE_DIFFERENCE: jiff::SignedDuration = jiff::SignedDuration::from_hours(14);
 
-/// The formats in which a time from Moodle is parsed. Before parsing, the weekday and the commas
-/// are removed, and a French month is replaced with its number.
-const MOODLE_FORMATS: [&str; 4] = [
-    "%d %B %Y %I:%M %p",
-    "%B %d %Y %I:%M %p",
-    "%d %B %Y %H:%M",
-    "%d %m %Y %H:%M",
-];
-
-/// The formats of the time of day after a French date.
-const FRENCH_TIME_FORMATS: [&str; 4] = ["%H:%M:%S", "%H:%M", "%Hh%M", "%Hh"];
+const END_OF_DAY: Time = Time::constant(23, 59, 59, 0);
 
 /// Parses RFC 3339, allowing a space before the offset, as in `2027-01-05 12:00:00 -08:00`.
 pub(crate) fn parse_instant(text: &str) -> Option<Timestamp> {
@@ -45,63 +25,28 @@ pub(crate) fn parse_instant(text: &str) -> Option<Timestamp> {
     format!("{time}{offset}").parse().ok()
 }
 
-/// Parses a time from a roster. A time without an offset is read in `zone`, and a date alone means
-/// the end of that day.
+/// Parses a time from a roster that has only one reading. A time without an offset is read in `zone`,
+/// and a date alone means the end of that day.
 pub(crate) fn parse(text: &str, zone: &TimeZone) -> Option<Timestamp> {
     if let Some(instant) = parse_instant(text) {
         return Some(instant);
     }
-
-    // `31.01.2027` and `2027/01/31` have only one order in use.
-    let (date, time) = text.split_at(text.find(' ').unwrap_or(text.len()));
-    match date.split(['.', '/']).collect::<Vec<_>>()[..] {
-        [day, month, year] if date.contains('.') => {
-            return parse_day_first(&format!("{day}/{month}/{year}{time}"), zone);
-        }
-        [year, month, day] if year.len() == 4 => {
-            return parse_day_first(&format!("{day}/{month}/{year}{time}"), zone);
-        }
-        _ => {}
+    if let Some(time) = parse_iso(text) {
+        return zone.to_timestamp(time).ok();
     }
 
-    let has_time_of_day = text.contains(':');
-    let local_time = if has_time_of_day {
-        text.parse().ok().or_else(|| parse_moodle_time(text))?
-    } else {
-        let date: Date = text.parse().ok()?;
-        date.at(23, 59, 59, 0)
-    };
-    zone.to_timestamp(local_time).ok()
+    let written = Written::read(text).filter(|it| it.order != Some(Order::Either))?;
+    to_timestamp(written.date, written.time, zone)
 }
 
-/// Parses a French date such as `02/01/2027 18:00` in `zone`. A date alone means the end of that
-/// day. The year may have two digits, which is how a French LibreOffice (7.4) saves a time.
+/// Parses a date such as `02/01/2027 18:00` as in French, with the day first. Returns `None` for a
+/// date in any other form.
 pub(crate) fn parse_day_first(text: &str, zone: &TimeZone) -> Option<Timestamp> {
-    let words = Vec::from_iter(text.split_whitespace());
-    let (date, time) = match words[..] {
-        [date] => (date, "23:59:59"),
-        [date, time] | [date, "à", time] => (date, time),
-        _ => return None,
-    };
-
-    let (_, year) = date.rsplit_once('/')?;
-    let date_format = match year.len() {
-        2 => "%d/%m/%y",
-        4 => "%d/%m/%Y",
-        _ => return None,
-    };
-    let date = Date::strptime(date_format, date).ok()?;
-    let time = FRENCH_TIME_FORMATS
-        .iter()
-        .find_map(|format| Time::strptime(format, time).ok())?;
-    zone.to_timestamp(date.to_datetime(time)).ok()
-}
-
-/// Returns the first two numbers of a date such as `02/01/2027`, as they are written.
-pub(crate) fn split_day_and_month(text: &str) -> Option<[&str; 2]> {
-    let (first, rest) = text.split_once('/')?;
-    let (second, _) = rest.split_once('/')?;
-    (first.len() <= 2).then_some([first, second])
+    let written = Written::read(text)?;
+    match written.order? {
+        Order::DayFirst | Order::Either => to_timestamp(written.date, written.time, zone),
+        Order::MonthFirst => None,
+    }
 }
 
 /// Parses a time in any form that a roster may have.
@@ -109,26 +54,37 @@ pub(crate) fn parse_any(text: &str, zone: &TimeZone) -> Option<Timestamp> {
     parse(text, zone).or_else(|| parse_day_first(text, zone))
 }
 
-/// Returns whether `text`, a valid time, has a time of day, as in `18:00` or `18h`.
-pub(crate) fn has_hour(text: &str) -> bool {
-    text.contains([':', 'h', 'T'])
+/// Returns the order in which a date such as `30/12/2026` can be read, unless its form fixes one.
+pub(crate) fn find_order(text: &str) -> Option<Order> {
+    Written::read(text)?.order
 }
 
-/// Parses Moodle's long forms: `Saturday, 5 December 2026, 9:00 PM` and
-/// `samedi 5 décembre 2026, 21:00`.
-fn parse_moodle_time(text: &str) -> Option<DateTime> {
-    let with_plain_spaces = text.replace(char::is_whitespace, " ");
-    let (_weekday, rest) = with_plain_spaces.split_once(' ')?;
+/// Returns whether a date is written as no French spreadsheet writes it: like `1/2/2027`, or with `PM`.
+pub(crate) fn has_english_style(text: &str) -> bool {
+    Written::read(text).is_some_and(|it| it.has_english_style)
+}
 
-    // `strptime` knows only the English names of the months.
-    let mut date_and_time = rest.replace(',', "");
-    for (index, month) in FRENCH_MONTHS.iter().enumerate() {
-        date_and_time = date_and_time.replace(month, &(index + 1).to_string());
+/// Returns whether `text`, a valid time, has a time of day, as in `18:00` or `18h`.
+pub(crate) fn has_hour(text: &str) -> bool {
+    match Written::read(text) {
+        Some(written) => written.time.is_some(),
+        None => text.contains([':', 'T']),
+    }
+}
+
+/// Parses a local time in the form of ISO 8601.
+fn parse_iso(text: &str) -> Option<DateTime> {
+    if text.contains(':') {
+        return text.parse().ok();
     }
 
-    MOODLE_FORMATS
-        .iter()
-        .find_map(|format| DateTime::strptime(format, date_and_time.trim()).ok())
+    let date: Date = text.parse().ok()?;
+    (!has_hour(text)).then(|| date.to_datetime(END_OF_DAY))
+}
+
+fn to_timestamp(date: Date, time: Option<Time>, zone: &TimeZone) -> Option<Timestamp> {
+    let local_time = date.to_datetime(time.unwrap_or(END_OF_DAY));
+    zone.to_timestamp(local_time).ok()
 }
 
 /// Returns the time at which the file or the folder at `path` was downloaded. The time of this run
@@ -165,6 +121,42 @@ mod tests {
     }
 
     #[test]
+    fn a_date_is_read_if_it_has_one_reading() {
+        for (text, expected) in [
+            ("12/30/2026 6:00 PM", Some("2026-12-30T18:00Z")),
+            ("12/30/26 12:05:30 a.m.", Some("2026-12-30T00:05:30Z")),
+            ("30-12-2026 18:00", Some("2026-12-30T18:00Z")),
+            ("2027-01-02 5:00\u{202f}PM", Some("2027-01-02T17:00Z")),
+            ("2027-1-2 5:00", Some("2027-01-02T05:00Z")),
+            ("3/3/2027 6pm", Some("2027-03-03T18:00Z")),
+            ("2 Jan 2027", Some("2027-01-02T23:59:59Z")),
+            ("2-Jan-27", Some("2027-01-02T23:59:59Z")),
+            ("Thu, March 4th, 2027", Some("2027-03-04T23:59:59Z")),
+            ("Mar 2, 2027 at 6 PM", Some("2027-03-02T18:00Z")),
+            ("mar. 2 févr. 2027 à 18 h 30", Some("2027-02-02T18:30Z")),
+            ("1er AOÛT 2027", Some("2027-08-01T23:59:59Z")),
+            ("01/02/2027 6:00 PM", None),
+            ("1-2-2027", None),
+            ("26-12-30", None),
+            ("2 jui 2027", None),
+            ("2 Jan", None),
+            ("2 Jan 11 PM", None),
+            ("30 Feb 2027", None),
+            ("after 2 Jan 2027", None),
+            ("2 Jan 2027 18:00 PM", None),
+            ("2 Jan 2027 18:00 EST", None),
+        ] {
+            let expected: Option<Timestamp> = expected.map(|it| it.parse().unwrap());
+            assert_eq!(parse(text, &TimeZone::UTC), expected, "{text}");
+
+            if let Some(time) = expected {
+                let is_day_alone = time.to_string().ends_with("23:59:59Z");
+                assert_eq!(has_hour(text), !is_day_alone, "{text}");
+            }
+        }
+    }
+
+    #[test]
     fn a_french_date_starts_with_the_day() {
         for (text, expected) in [
             ("02/01/2027 18:00", Some("2027-01-02T18:00Z")),
@@ -174,7 +166,6 @@ mod tests {
             ("02/01/2027 18h", Some("2027-01-02T18:00Z")),
             ("02/01/2027", Some("2027-01-02T23:59:59Z")),
             ("01/13/2027 18:00", None),
-            ("02/01/2027 6:00 PM", None),
             ("02/01/027", None),
             ("2027/01/02", None),
         ] {

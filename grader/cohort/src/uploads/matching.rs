@@ -1,7 +1,7 @@
 //! Assigns uploads to the students of the roster. See "Matching" in `docs/class-reference.md`.
 //!
-//! An exact identifier matches, and so does an exact name or a platform's rewriting of one, if it
-//! is unique and nothing contradicts it. Anything looser is only a suggestion, which the
+//! An exact identifier matches, and so does a name in any case or a platform's rewriting of one, if
+//! it is unique and nothing contradicts it. Anything looser is only a suggestion, which the
 //! instructor confirms in the roster's `upload` column. Exports follow the same rule.
 
 use super::roster::{Line, Roster};

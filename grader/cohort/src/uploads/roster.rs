@@ -29,6 +29,8 @@ pub(crate) mod suggestions;
 #[cfg(test)]
 mod tests;
 mod values;
+#[cfg(test)]
+mod workbook_tests;
 
 use columns::{Column, Columns};
 use deadlines::TOLERANCE;

@@ -27,7 +27,7 @@ pub(super) enum Evidence {
     Similar,
     /// Evidence that is too weak for a match, but strong enough to put any other match in doubt.
     Rival,
-    /// The author's name is exactly the student's name, or is that name as the LMS rewrites it.
+    /// The author's name is the student's name in any case, or is that name as the LMS rewrites it.
     /// Nothing else, such as an email address, contradicts the match.
     Name,
     /// An exact identifier.

@@ -8,7 +8,7 @@ use crate::uploads::worksheet_wording;
 /// punctuation.
 const PLACEHOLDERS: &str = "0 na nan nil null none no not nobody nothing tbd tba todo unknown unassigned empty \
     blank solo single alone self individual individually ungrouped default false \
-    aucun aucune non neant rien vide seul seule individuel individuelle monome inconnu nd";
+    aucun aucune faux nein sans non neant rien vide seul seule individuel individuelle monome inconnu nd";
 
 /// The first words of phrases that mean "no team" in a roster's `team` column. Such a phrase ends
 /// with a word of [`NEGATED`], as in `no partner`.
@@ -21,6 +21,12 @@ const NEGATED: &str =
 pub(crate) fn is_same_text(first: &str, second: &str) -> bool {
     let may_have_accents = !first.is_ascii() && !second.is_ascii();
     first == second || (may_have_accents && first.nfd().eq(second.nfd()))
+}
+
+/// Returns whether two names of persons are equal apart from case, as `Ada MARTIN` and `Ada Martin`
+/// are. An empty name equals no name.
+pub(crate) fn is_same_name(first: &str, second: &str) -> bool {
+    !first.is_empty() && is_same_text(&first.to_lowercase(), &second.to_lowercase())
 }
 
 /// Removes case, accents and punctuation: `Zoé O'Neil` becomes `zoeoneil`.

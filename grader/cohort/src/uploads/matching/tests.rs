@@ -93,6 +93,9 @@ fn folders_match_only_by_exact_and_unique_names() {
                 "ada:0 bob:1",
             ),
             ("id,name\nada,Ada Example", &["Ada Example"], "ada:0"),
+            ("id,name\n1,Léa Example", &["léa EXAMPLE"], "1:0"),
+            ("name\nAda Example", &["Ada EXAMPLE"], "Ada_Example:0"),
+            ("id,name\n1,Jo Ex\n2,JO EX", &["Jo EX"], "1:? 2:?"),
             ("id,name\nada,Ada Example", &["example_ada"], "ada:?"),
             (
                 "id,name\ns1,Sam Example\ns2,Sam Example",
@@ -126,7 +129,9 @@ fn folders_match_only_by_exact_and_unique_names() {
 fn placeholders_are_no_teams() {
     for team in [
         "N/A",
-        "#N/A",
+        "no",
+        "Non",
+        "FAUX",
         "none",
         "?",
         "--",

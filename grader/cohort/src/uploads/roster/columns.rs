@@ -138,6 +138,13 @@ impl Columns {
         Vec::from_iter(indices.filter(|&index| self.meanings[index] == Column::Unknown))
     }
 
+    /// Returns the indices of the columns whose cells are read.
+    pub(super) fn list_read(&self) -> Vec<usize> {
+        let is_read =
+            |&index: &usize| !matches!(self.meanings[index], Column::Unknown | Column::Unused);
+        (0..self.meanings.len()).filter(is_read).collect()
+    }
+
     /// Returns the last column with this meaning.
     pub(super) fn position(&self, column: Column) -> Option<usize> {
         self.meanings.iter().rposition(|meaning| *meaning == column)
@@ -193,7 +200,7 @@ impl Columns {
             {
                 unknown.push(msg!(
                     "remark-nameless-column",
-                    number = (index + 1).to_string()
+                    number = (sheet.file_columns[index] + 1).to_string()
                 ));
             }
         }

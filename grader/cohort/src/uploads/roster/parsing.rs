@@ -48,7 +48,30 @@ pub enum LineError {
         "`{text}` in the column `{heading}` may start with the month, as an English spreadsheet \
          writes it; write it like `2027-01-31 23:59` or `02/01/2027 23:59`, with the day first"
     )]
-    UnpaddedDate { heading: String, text: String },
+    EnglishDate { heading: String, text: String },
+    #[error(
+        "`{text}` in the column `{heading}` may start with the month, as `{other}` does; write it \
+         like `2027-01-31 23:59`"
+    )]
+    MixedDates {
+        heading: String,
+        text: String,
+        other: String,
+    },
+    #[error(
+        "`{text}` in the column `{heading}` looks like a yes or a no; write the name of the \
+         {subject} there, or remove the column"
+    )]
+    Yes {
+        heading: String,
+        text: String,
+        subject: &'static str,
+    },
+    #[error(
+        "{text:?} in the column `{heading}` has a control character; remove that character, or \
+         save the file as \"CSV UTF-8\" if its encoding has garbled the accents"
+    )]
+    ControlCharacter { heading: String, text: String },
     #[error("invalid number of days `{text}` in the column `{heading}`; write it like `3`")]
     ExtensionDays { heading: String, text: String },
     #[error(
@@ -128,7 +151,7 @@ pub(crate) fn parse_lines(
     Ok(lines)
 }
 
-/// Returns the cells of `sheet` that are read as a time with the day first, each with that time.
+/// Returns the cells of `sheet` that its French headings give the day first, each with that time.
 /// Times are in `zone`.
 pub(crate) fn list_day_first_dates<'s>(
     sheet: &'s Sheet,
@@ -137,6 +160,9 @@ pub(crate) fn list_day_first_dates<'s>(
     let columns = Columns::of(sheet)?;
 
     let mut dates = Vec::new();
+    if !columns.is_french {
+        return Ok(dates);
+    }
     for line in &sheet.lines {
         for column in TIME_COLUMNS {
             let text = columns.cell(line, column);

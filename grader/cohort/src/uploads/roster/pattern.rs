@@ -16,7 +16,7 @@ enum Piece<'a> {
 ///
 /// # Errors
 ///
-/// Fails if `sheet` lacks one of the columns. It is then unchanged.
+/// Fails if `sheet` lacks one of the columns, or has an error value there. It is then unchanged.
 pub(super) fn fill_in(sheet: &mut Sheet, pattern: &str) -> Result<(), RosterError> {
     let pieces = parse(pattern, sheet)?;
     let columns = Columns::of(sheet)?;
@@ -50,6 +50,7 @@ fn parse<'a>(pattern: &'a str, sheet: &Sheet) -> Result<Vec<Piece<'a>>, RosterEr
             let heading = heading.to_owned();
             RosterError::ColumnOfPattern { heading }
         })?;
+        sheet.require_values(index)?;
         pieces.extend([Piece::Text(text), Piece::Cell(index)]);
         rest = after;
     }

@@ -79,12 +79,13 @@ fn a_single_accent_in_windows_1252_is_read() {
     }
 }
 
-/// LibreOffice 7.4 has saved both workbooks. They have a second sheet, a title, a merged team, and
+/// LibreOffice 7.4 has saved these workbooks. They have a second sheet, a title, a merged team, and
 /// the number 456 with the format `00000`.
 #[test]
 fn a_workbook_gives_the_clean_roster() {
     assert_eq!(read(include_bytes!("workbooks/class.xlsx")), read(CLEAN));
     assert_eq!(read(include_bytes!("workbooks/class.ods")), read(CLEAN));
+    assert_eq!(read(include_bytes!("workbooks/class.xls")), read(CLEAN));
 }
 
 #[test]
@@ -102,8 +103,8 @@ fn an_unclosed_quote_is_refused_with_its_line() {
         assert!(error.starts_with("line 5: a quote"), "{error}");
     }
     assert_eq!(
-        identity("id,name\nada,\"Ada, \"\"A\"\"\nB\""),
-        "ada|Ada, \"A\"\nB|ada"
+        identity("id,name\nada,\"Ada, \"\"A\"\" B\""),
+        "ada|Ada, \"A\" B|ada"
     );
 }
 
@@ -169,6 +170,33 @@ fn a_cell_that_does_not_fit_its_column_is_refused() {
             "nom;rendu le\nAda;1/2/2027 18:00",
             "may start with the month",
         ),
+        (
+            "nom;rendu le\nAda;01/02/2027 06:00 PM",
+            "may start with the month",
+        ),
+        (
+            "nom;rendu le\nAda;01/02/2027\nBob;12/30/2026",
+            "may start with the month, as `12/30/2026` does",
+        ),
+        (
+            "id;due\n1;12/30/2026\n2;01/02/2027",
+            "line 3: `01/02/2027` in the column `due` may start with the day or the month",
+        ),
+        (
+            "nom;binôme\nAda;non\nBob;Oui",
+            "line 3: `Oui` in the column",
+        ),
+        ("id,team\n1,red\n2,TRUE", "a yes or a no"),
+        ("id,team\n1,✔️", "a yes or a no"),
+        ("id,team\n1,x\n2,X\n3,", "a yes or a no"),
+        ("id,team\n1,Y\n2,N", "a yes or a no"),
+        ("id,team\n1,1\n2,1\n3,0", "a yes or a no"),
+        ("nom;dépôt\nAda;oui", "write the name of the upload"),
+        ("id,name\n1,\"Ada\nExample\"", "control character"),
+        ("id,name\n1,HŽl\u{8f}ne", "CSV UTF-8"),
+        ("id,team\n1,#N/A", "the cell B2 has the error value `#N/A`"),
+        ("id;nom\n1;#NOM ?", "the cell B2 has the error value"),
+        ("id,#REF!\n1,2", "the cell B1 has the error value"),
         ("id;prolongation\n1;1,5", "invalid number of days"),
         ("id;prolongation\n1;46419", "invalid number of days"),
         ("id\0,\0name", "neither a workbook nor text"),
@@ -176,6 +204,22 @@ fn a_cell_that_does_not_fit_its_column_is_refused() {
     ] {
         let error = refusal(text);
         assert!(error.contains(cause), "{error}");
+    }
+}
+
+#[test]
+fn a_short_name_of_a_team_is_no_answer() {
+    for teams in [
+        ["X", "X", "Y"],
+        ["1", "1", ""],
+        ["0", "1", "2"],
+        ["#1", "N", "O"],
+    ] {
+        let [ada, bob, cy] = teams;
+        let roster = read(format!("id,team\nada,{ada}\nbob,{bob}\ncy,{cy}"));
+
+        let read = Vec::from_iter(roster.lines.iter().map(|it| it.student.team.as_str()));
+        assert_eq!(read, teams);
     }
 }
 

@@ -330,10 +330,10 @@ fn doubtful_french_rosters_are_refused() {
             "the day or the month",
         ),
         (
-            "nom;Rendu le\nada;01/31/2027 17:00",
+            "nom;Rendu le\nada;31/31/2027 17:00",
             "column `Rendu le`; write it like `31/01/2027 23:59`, with the day first",
         ),
-        ("nom;remis le\nada;31-01-2027 17:00", "column `remis le`"),
+        ("nom;remis le\nada;31-01-27 17:00", "column `remis le`"),
         ("nom;prolongation\nada;deux", "column `prolongation`"),
         ("email;courriel\na@example.org;", "mean the same"),
     ] {

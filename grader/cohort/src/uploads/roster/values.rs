@@ -7,18 +7,48 @@ use super::columns::{Column, Columns, is_blank};
 use super::parsing::{LineError, TIME_COLUMNS};
 use crate::Platform;
 use crate::disk::sheet::{self, Sheet, SheetError};
-use crate::disk::time;
+use crate::disk::time::{self, Order};
+use crate::uploads::matching::spellings::{fold_spelling, is_placeholder};
 
 /// The first words of a line that sums up a table.
 const TOTALS: [&str; 6] = ["total", "totals", "totaux", "sum", "moyenne", "effectif"];
 
 const ID_COLUMNS: [Column; 3] = [Column::Id, Column::LmsId, Column::OtherId];
-const MONTHS: u8 = 12;
+
+/// The columns that name a person or a set of persons.
+const NAME_COLUMNS: [Column; 5] = [
+    Column::Name,
+    Column::FirstName,
+    Column::LastName,
+    Column::Team,
+    Column::Group,
+];
+
+/// The instructor's columns that a heading such as `binôme` or `dépôt` may give to answers of yes or
+/// no, each with what it must name.
+const NAMING_COLUMNS: [(Column, &str); 3] = [
+    (Column::Team, "team"),
+    (Column::Upload, "upload"),
+    (Column::Repository, "repository"),
+];
+
+/// The words for yes, without case and accents.
+const YES: [&str; 7] = ["yes", "true", "oui", "vrai", "ja", "ok", "okay"];
+const TICKS: [char; 4] = ['✓', '✔', '✅', '☑'];
+
+/// The answers that could also be the name of a team, in lower case.
+const SHORT_ANSWERS: [&str; 5] = ["x", "y", "o", "n", "1"];
 
 /// Fails at the first cell of `sheet` that its column cannot mean, or may mean in two ways.
 pub(super) fn check(sheet: &Sheet, columns: &Columns) -> Result<(), RosterError> {
+    for column in columns.list_read() {
+        sheet.require_values(column)?;
+    }
+
     let has_words_as_ids = has_words_as_ids(sheet, columns);
-    let may_be_english = columns.is_french && !has_day_first_for_certain(sheet, columns);
+    let has_answers_as_teams = has_answers_as_teams(sheet, columns);
+    let has_day_first = find_date(sheet, columns, Order::DayFirst).is_some();
+    let month_first = find_date(sheet, columns, Order::MonthFirst);
 
     for (line, &number) in sheet.lines.iter().zip(&sheet.line_numbers) {
         if !columns.cell(line, Column::Ambiguous).is_empty() {
@@ -32,7 +62,9 @@ pub(super) fn check(sheet: &Sheet, columns: &Columns) -> Result<(), RosterError>
 
         let problem = find_title(line, columns, has_words_as_ids)
             .or_else(|| find_problem(line, columns))
-            .or_else(|| find_unpadded_date(line, columns).filter(|_| may_be_english));
+            .or_else(|| find_control_character(line, columns))
+            .or_else(|| find_yes(line, columns, has_answers_as_teams))
+            .or_else(|| find_english_date(line, columns, has_day_first, month_first));
         if let Some(problem) = problem {
             return Err(RosterError::Line { number, problem });
         }
@@ -122,27 +154,83 @@ fn find_title(line: &[String], columns: &Columns, has_words_as_ids: bool) -> Opt
     })
 }
 
-/// Returns whether a date in `sheet` starts with a number that is no month.
-fn has_day_first_for_certain(sheet: &Sheet, columns: &Columns) -> bool {
-    let mut cells = sheet
-        .lines
-        .iter()
-        .flat_map(|line| TIME_COLUMNS.map(|it| columns.cell(line, it)));
-    cells.any(|text| {
-        let day = time::split_day_and_month(text).and_then(|[day, _]| day.parse::<u8>().ok());
-        day > Some(MONTHS)
+/// Returns an error for a name or an ID with a line break, or with a character of another encoding.
+fn find_control_character(line: &[String], columns: &Columns) -> Option<LineError> {
+    let mut naming = NAME_COLUMNS.into_iter().chain(ID_COLUMNS);
+    let column = naming.find(|it| columns.cell(line, *it).contains(char::is_control))?;
+    Some(LineError::ControlCharacter {
+        heading: columns.heading(line, column).to_owned(),
+        text: columns.cell(line, column).to_owned(),
     })
 }
 
-/// Returns an error for a date such as `1/2/2027`. A French spreadsheet writes `01/02/2027`.
-fn find_unpadded_date(line: &[String], columns: &Columns) -> Option<LineError> {
-    TIME_COLUMNS.into_iter().find_map(|column| {
+/// Returns whether the column of teams has only answers such as `x`, or `1` and `0`, which would put
+/// several students into one team.
+fn has_answers_as_teams(sheet: &Sheet, columns: &Columns) -> bool {
+    let cells = sheet.lines.iter().map(|it| columns.cell(it, Column::Team));
+    let mut teams = Vec::from_iter(cells.map(str::to_lowercase));
+    let has = |text: &str| teams.iter().any(|it| it == text);
+
+    // A small class may have only the team 1, or the teams X and Y.
+    if (has("1") && !has("0")) || (has("x") && has("y")) {
+        return false;
+    }
+    teams.retain(|team| !is_placeholder(team));
+    teams.len() > 1 && teams.iter().all(|it| SHORT_ANSWERS.contains(&it.as_str()))
+}
+
+/// Returns an error for a "yes" in place of the name of a team, an upload or a repository.
+fn find_yes(line: &[String], columns: &Columns, has_answers_as_teams: bool) -> Option<LineError> {
+    for (column, subject) in NAMING_COLUMNS {
         let text = columns.cell(line, column);
-        let [first, second] = time::split_day_and_month(text)?;
-        let is_unpadded = first.len() == 1 || second.len() == 1;
-        (is_unpadded && first != second).then(|| LineError::UnpaddedDate {
-            heading: columns.heading(line, column).to_owned(),
-            text: text.to_owned(),
-        })
-    })
+        let is_yes = YES.contains(&fold_spelling(text).as_str())
+            || (text.starts_with(TICKS) && !text.contains(char::is_alphanumeric));
+        let is_answer = column == Column::Team && has_answers_as_teams && !is_placeholder(text);
+
+        if columns.has_own(column) && (is_yes || is_answer) {
+            return Some(LineError::Yes {
+                heading: columns.heading(line, column).to_owned(),
+                text: text.to_owned(),
+                subject,
+            });
+        }
+    }
+    None
+}
+
+/// Returns the first date in `sheet` that can be read only in this `order`.
+fn find_date<'s>(sheet: &'s Sheet, columns: &Columns, order: Order) -> Option<&'s str> {
+    let cells_of = |line: &'s Vec<String>| TIME_COLUMNS.map(|it| columns.cell(line, it));
+    let mut cells = sheet.lines.iter().flat_map(cells_of);
+    cells.find(|text| time::find_order(text) == Some(order))
+}
+
+/// Returns an error for a date with two readings, if an English spreadsheet may have written it below
+/// French headings. `has_day_first` and `month_first` are the evidence of the sheet's other dates.
+fn find_english_date(
+    line: &[String],
+    columns: &Columns,
+    has_day_first: bool,
+    month_first: Option<&str>,
+) -> Option<LineError> {
+    for column in TIME_COLUMNS {
+        let text = columns.cell(line, column);
+        if !columns.is_french || time::find_order(text) != Some(Order::Either) {
+            continue;
+        }
+
+        let heading = columns.heading(line, column).to_owned();
+        let text = text.to_owned();
+        if let Some(other) = month_first.map(str::to_owned) {
+            return Some(LineError::MixedDates {
+                heading,
+                text,
+                other,
+            });
+        }
+        if !has_day_first && time::has_english_style(&text) {
+            return Some(LineError::EnglishDate { heading, text });
+        }
+    }
+    None
 }

@@ -16,9 +16,9 @@ pub(super) fn weigh_folder(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Fit
 /// of the roster. Names are compared exactly, in lower case, and *folded*: without case, accents
 /// and punctuation.
 ///
-/// Only `Id` and `Name` are enough for a match. `Rival` means that only the case differs. That is
-/// too weak for a match, but makes a match with another student doubtful. `Similar` is weaker
-/// still.
+/// Only `Id` and `Name` are enough for a match. `Rival` means that an identifier differs only in
+/// case. That is too weak for a match, but makes a match with another student doubtful. `Similar` is
+/// weaker still.
 fn folder_as_person(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Evidence {
     let student = candidate.student;
     let ids = &candidate.identifiers;
@@ -31,10 +31,10 @@ fn folder_as_person(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Evidence {
     if is_id || (is_email_address && is_id_but_for_case) {
         return Evidence::Id;
     }
-    if known_and_equal(folder.exact, &student.name) {
+    if known_and_equal(&folder.lower, &candidate.lower_name) {
         return Evidence::Name;
     }
-    if is_id_but_for_case || known_and_equal(&folder.lower, &candidate.lower_name) {
+    if is_id_but_for_case {
         return Evidence::Rival;
     }
 

@@ -57,7 +57,9 @@ pub(super) fn weigh_moodle(
     // An exact name gives `Evidence::Name` only if the roster has no Moodle number for the student.
     let person = if is_same_number && (is_similar_name || is_anonymous || needs_no_name) {
         Evidence::Id
-    } else if roster_number.is_empty() && known_and_equal(&author.name, &candidate.moodle_name) {
+    } else if roster_number.is_empty()
+        && spellings::is_same_name(&author.name, &candidate.moodle_name)
+    {
         Evidence::Name
     } else if is_similar_name {
         Evidence::Similar

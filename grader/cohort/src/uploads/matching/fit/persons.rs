@@ -4,7 +4,7 @@ use std::iter;
 
 use super::{Evidence, Fit, known_and_different, known_and_equal};
 use crate::uploads::matching::candidate::Candidate;
-use crate::uploads::matching::spellings::fold_spelling;
+use crate::uploads::matching::spellings::{fold_spelling, is_same_name};
 use crate::{Platform, Student};
 
 /// Returns how well `other`, a student from another list, fits each of `candidates`. Only the
@@ -73,7 +73,7 @@ fn compare_persons(
         Evidence::Id
     } else if shares_email || shares_number {
         Evidence::Rival
-    } else if known_and_equal(&student.name, &other.name) && !numbers_differ && !emails_differ {
+    } else if is_same_name(&student.name, &other.name) && !numbers_differ && !emails_differ {
         Evidence::Name
     } else if is_similar_name || shares_lms_number {
         Evidence::Similar
