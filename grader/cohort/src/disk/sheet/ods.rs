@@ -120,7 +120,10 @@ fn show_cell(tag: &BytesStart<'_>, shown: Option<String>) -> String {
     }
 
     let read = |name| attribute(tag, name);
+    let is_word = !shown.is_empty() && shown.chars().all(char::is_alphabetic);
     let value = match kind.as_deref() {
+        // LibreOffice may store `TRUE` as the number 1.
+        Some("float") if is_word => None,
         Some("float" | "percentage" | "currency") => {
             let number = read("office:value").and_then(|it| it.parse().ok());
             number.map(Data::Float)

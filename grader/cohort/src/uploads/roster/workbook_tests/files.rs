@@ -97,7 +97,9 @@ impl Cell {
             Self::Number(_) | Self::Padded(_) => {
                 typed("float", "value", self.to_number().0.to_string())
             }
-            Self::Bool(value) => typed("boolean", "boolean-value", value.to_string()),
+            // LibreOffice has both forms.
+            Self::Bool(true) => typed("float", "value", 1.to_string()),
+            Self::Bool(false) => typed("boolean", "boolean-value", false.to_string()),
             Self::Date(time) | Self::Time(time) => typed("date", "date-value", time.to_string()),
             Self::HourOfDay(hours) | Self::Hours(hours) => {
                 typed("time", "time-value", format!("PT{hours}H"))
