@@ -127,6 +127,15 @@ pub(super) fn exercise(
         targets = Targets::find(&reader.sources, &manifest, exercise);
     }
 
+    // A root file may have another case too, as `src/Lib.rs` has.
+    if targets.graded_root.is_none() || targets.programs.len() < exercise.programs.len() {
+        for path in &candidates {
+            reader.spellings.add_path(path);
+        }
+        reader.load_named_files(&targets);
+        targets = Targets::find(&reader.sources, &manifest, exercise);
+    }
+
     // A library must not be graded in place of a program that is there but cannot be read.
     let is_program_unreadable = targets::entry_program(exercise).is_some()
         && targets.programs.is_empty()

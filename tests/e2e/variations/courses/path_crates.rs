@@ -76,7 +76,7 @@ fn shared_crate_is_under_the_policy_and_in_the_cache_key() {
 
         let card = grade(&example);
         assert_eq!(card["mark"], mark, "{card}");
-        let needs_decision = quoted == "excluded_crates";
+        let needs_decision = quoted == "excluded_crates" || body.contains("env!");
         assert_eq!(card["provisional"], needs_decision, "{card}");
         assert_eq!(card["ignored"], json!([]));
         assert_contains(&card.to_string(), quoted);

@@ -7,6 +7,7 @@ use crate::support::assert_contains;
 
 const ANSWER: &str = "pub fn answer() -> u8 { 42 }";
 const WRONG: &str = "pub fn answer() -> u8 { 41 }";
+const BROKEN: &str = "pub fn answer() -> u8 { true }";
 const TEST: &str = "#[test] fn answers() { assert_eq!(lists::answer(), 42); }";
 
 fn example() -> Example {
@@ -49,6 +50,7 @@ fn work_waits_if_it_may_need_its_build_script() {
         (optional, true),
         (ANSWER, false),
         (WRONG, false),
+        (BROKEN, false),
     ] {
         let files = [("src/lib.rs", code), ("build.rs", "fn main() {}")];
         let card = example.submit(&files).0;
@@ -79,6 +81,6 @@ fn work_waits_if_rustc_calls_a_feature_unstable() {
         assert_eq!(card["mark_at_most"], 100.0, "{code}");
     }
 
-    let mistake = example.submit(&[("src/lib.rs", "pub fn answer() -> u8 { true }")]);
+    let mistake = example.submit(&[("src/lib.rs", BROKEN)]);
     assert_eq!(mistake.0["provisional"], false);
 }

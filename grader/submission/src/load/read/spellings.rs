@@ -31,9 +31,14 @@ impl Spellings {
         for line in code.lines() {
             let strings = line.split('"').skip(1).step_by(2);
             for path in strings.filter(|text| text.contains('.')) {
-                path.split('/').for_each(|name| self.add(name));
+                self.add_path(path);
             }
         }
+    }
+
+    /// Adds the name of each part of `path`.
+    pub(super) fn add_path(&mut self, path: &str) {
+        path.split('/').for_each(|name| self.add(name));
     }
 
     fn add(&mut self, name: &str) {

@@ -119,6 +119,15 @@ fn a_file_is_found_in_any_case() {
 }
 
 #[test]
+fn a_root_file_is_found_in_any_case() {
+    let root = tree(&[("Src/Lib.rs", b"mod clock;"), ("Src/clock.rs", b"")]);
+
+    let files = load(root.path()).expect("loaded").files;
+
+    assert_eq!(Vec::from_iter(files.keys()), ["src/clock.rs", "src/lib.rs"]);
+}
+
+#[test]
 fn a_manifest_in_utf16_is_refused_for_its_encoding() {
     let root = tree(&[("src/lib.rs", b""), ("Cargo.toml", b"\xff\xfe[\0p\0")]);
 
