@@ -76,8 +76,9 @@ fn manifest_is_blamed_only_for_errors_that_it_causes() {
         let blamed: Vec<&str> = errors.filter_map(|error| error["file"].as_str()).collect();
 
         assert_eq!(blamed.join(" "), files, "{exercise:#}");
-        assert!(
-            !exercise["findings"].to_string().contains("build"),
+        assert_eq!(
+            exercise["findings"].to_string().contains("build"),
+            code.contains("OUT_DIR"),
             "{exercise:#}"
         );
     }

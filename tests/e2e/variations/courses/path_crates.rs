@@ -76,7 +76,8 @@ fn shared_crate_is_under_the_policy_and_in_the_cache_key() {
 
         let card = grade(&example);
         assert_eq!(card["mark"], mark, "{card}");
-        let needs_decision = quoted == "excluded_crates" || body.contains("env!");
+        let may_need_script = body.contains("env!") || body.contains("include!");
+        let needs_decision = quoted == "excluded_crates" || may_need_script;
         assert_eq!(card["provisional"], needs_decision, "{card}");
         assert_eq!(card["ignored"], json!([]));
         assert_contains(&card.to_string(), quoted);
