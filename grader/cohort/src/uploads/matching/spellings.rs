@@ -2,6 +2,7 @@
 
 use unicode_normalization::UnicodeNormalization;
 
+use crate::disk::sheet::normalize;
 use crate::uploads::worksheet_wording;
 
 /// The words that people write in a `team` column to mean "no team", without case, accents and
@@ -23,10 +24,10 @@ pub(crate) fn is_same_text(first: &str, second: &str) -> bool {
     first == second || (may_have_accents && first.nfd().eq(second.nfd()))
 }
 
-/// Returns whether two names of persons are equal apart from case, as `Ada MARTIN` and `Ada Martin`
-/// are. An empty name equals no name.
+/// Returns whether two names of persons are equal apart from case and typography, as `Ada MARTIN` and
+/// `Ada Martin` are. An empty name equals no name.
 pub(crate) fn is_same_name(first: &str, second: &str) -> bool {
-    !first.is_empty() && is_same_text(&first.to_lowercase(), &second.to_lowercase())
+    !first.is_empty() && is_same_text(&normalize(first), &normalize(second))
 }
 
 /// Removes case, accents and punctuation: `Zoé O'Neil` becomes `zoeoneil`.

@@ -31,7 +31,7 @@ fn folder_as_person(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Evidence {
     if is_id || (is_email_address && is_id_but_for_case) {
         return Evidence::Id;
     }
-    if known_and_equal(&folder.lower, &candidate.lower_name) {
+    if spellings::is_same_name(folder.exact, &student.name) {
         return Evidence::Name;
     }
     if is_id_but_for_case {
