@@ -25,7 +25,9 @@ class Questions:
         page = self.open(self.serve().url)
         self.answer_all("fr")
         page.evaluate("document.querySelectorAll('code, pre, dialog').forEach((it) => it.remove())")
-        self.assertNotRegex(page.locator("#questions").inner_text(), r"\b(the|was|and|of)\b")
+        # Git gives its own reasons in English.
+        text = re.sub(r"\(fatal: .*\)", "", page.locator("#questions").inner_text())
+        self.assertNotRegex(text, r"\b(the|was|and|of)\b")
 
     def answer_all(self, language):
         expect(self.page.locator(".question").first).to_be_visible()
