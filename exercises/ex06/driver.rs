@@ -20,7 +20,6 @@ use ex06_protocol::{
     Backlog, Broker, Client, Commit, Consumed, Contents, Drained, GiveBack, LINGER_MS, Place, Reader, Record, Refusal,
     Semantics, Share, Slot, TopicSettings, WAIT_MS, group_name, message_id, offset_entries,
 };
-use patience::Patience;
 use runner::collections::{VecMap, VecSet};
 use runner::errors::*;
 use runner::sorting::sort;
@@ -61,8 +60,10 @@ pub struct Driver {
     unread_dead_letters: VecSet<Slot>,
     /// The members whose names the script has chosen.
     readers: VecMap<Reader, names::Membership>,
+    /// The start of the current timed section, if any.
     stopwatch: Option<Instant>,
-    patience: Patience,
+    /// Whether the consumers wait for a message that does not come at once.
+    is_patient: bool,
     /// The time that the consumers have waited for messages since the stopwatch was started.
     waited: Duration,
 }
@@ -79,7 +80,7 @@ impl Default for Driver {
             unread_dead_letters: VecSet::new(),
             readers: VecMap::new(),
             stopwatch: None,
-            patience: Patience::None,
+            is_patient: false,
             waited: Duration::ZERO,
         }
     }
@@ -94,7 +95,7 @@ impl Driver {
 
         *self = Self {
             broker: MessageBroker::new(config),
-            patience: self.patience,
+            is_patient: self.is_patient,
             ..Self::default()
         };
     }
@@ -401,7 +402,7 @@ impl Broker for Driver {
         note_time(millis + LINGER_MS);
         std::thread::sleep(Duration::from_millis(millis));
         clock::advance(Duration::from_millis(LINGER_MS));
-        self.patience = Patience::Long;
+        self.is_patient = true;
     }
 
     fn fast_forward(&mut self, millis: u64) {
@@ -410,7 +411,7 @@ impl Broker for Driver {
     }
 
     fn allow_pauses(&mut self) {
-        self.patience = self.patience.max(Patience::Brief);
+        self.is_patient = true;
     }
 
     fn cleanup(&mut self) -> usize {
@@ -428,7 +429,7 @@ impl Broker for Driver {
     }
 
     fn is_within(&mut self, millis: u64) -> bool {
-        let Some(start) = self.stopwatch else {
+        let Some(start) = self.stopwatch.take() else {
             return false;
         };
 

@@ -30,10 +30,6 @@ pub const WAIT_MS: u64 = 3;
 /// The time that `linger` adds to its argument, in milliseconds. It costs no real time.
 pub const LINGER_MS: u64 = 10_000;
 
-/// The time for which consumers wait for a message after `allow_pauses`, in milliseconds. It costs no
-/// real time.
-pub const PATIENCE_MS: u64 = 6000;
-
 /// The number of the key that is not UTF-8.
 const BINARY_KEY: u8 = 5;
 
@@ -523,9 +519,9 @@ runner::protocol! {
         fn linger(millis: u64) => "sleep(Duration::from_millis({millis} + 10_000));";
         /// Lets `millis` pass, at no cost in real time. A thread that sleeps may not notice.
         fn fast_forward(millis: u64) => "sleep(Duration::from_millis({millis}));";
-        /// Makes later drains, bursts, `poll_contents` and `poll_named` wait up to [`PATIENCE_MS`]
-        /// for each delivery.
-        fn allow_pauses() => "let patience = Duration::from_secs(6); // how long a message may be late";
+        /// Makes later drains, bursts, `poll_contents` and `poll_named` wait up to a minute for each
+        /// delivery, or 6 s while the stopwatch runs. That costs no real time.
+        fn allow_pauses() => "let patience = Duration::from_secs(60); // how long a message may be late";
         /// Lets [`WAIT_MS`] pass, then removes the expired messages.
         fn cleanup() -> usize => "sleep(Duration::from_millis(3)); broker.cleanup_expired()";
         /// Removes the expired messages without waiting.

@@ -4,33 +4,22 @@
 //! after a poll has found nothing, so it does not matter which call has begun a pause.
 
 use super::{Driver, clock};
-use ex06_protocol::{LINGER_MS, PATIENCE_MS};
+use ex06_protocol::LINGER_MS;
+use runner::real_time;
 use std::time::Duration;
 
-/// The number of waits that make up [`PATIENCE_MS`]. The end of one pause may begin another.
-const BRIEF_WAITS: u64 = 3;
-/// The number of waits for a late timeout, which make up a minute.
-const LONG_WAITS: u64 = 6;
+/// The number of waits. The end of one pause may begin another.
+const WAITS: u32 = 6;
+/// The length of a wait. All of them make up a minute, which is twice the default timeout.
+const WAIT: Duration = Duration::from_millis(LINGER_MS);
+/// The length of a wait while the stopwatch runs, which leaves time to beat its deadline.
+const TIMED_WAIT: Duration = Duration::from_secs(1);
 
-/// How long the consumers wait for a message.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Patience {
-    /// A message must come at once.
-    None,
-    /// A pause may pass, but not the default acknowledgement timeout.
-    Brief,
-    /// The broker may also be late to notice a timeout.
-    Long,
-}
-
-/// Calls `receive`, and again after each wait until it returns something.
+/// Calls `receive`. If the script allows pauses, calls it again after each wait until it returns
+/// something.
 pub(super) fn insist<T>(driver: &mut Driver, mut receive: impl FnMut(&mut Driver) -> Vec<T>) -> Vec<T> {
-    let (waits, wait_ms) = match driver.patience {
-        Patience::None => (0, 0),
-        Patience::Brief => (BRIEF_WAITS, PATIENCE_MS / BRIEF_WAITS),
-        Patience::Long => (LONG_WAITS, LINGER_MS),
-    };
-    let wait = Duration::from_millis(wait_ms);
+    let waits = if driver.is_patient { WAITS } else { 0 };
+    let wait = if driver.stopwatch.is_some() { TIMED_WAIT } else { WAIT };
 
     let mut received = receive(driver);
     for _ in 0..waits {
@@ -41,6 +30,11 @@ pub(super) fn insist<T>(driver: &mut Driver, mut receive: impl FnMut(&mut Driver
         clock::advance(wait);
         driver.waited += wait;
         received = receive(driver);
+
+        // The test that a report offers cannot advance the clocks. A script that has slept gets none.
+        if !received.is_empty() {
+            real_time::sleep(Duration::ZERO);
+        }
     }
     received
 }

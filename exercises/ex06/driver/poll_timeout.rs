@@ -8,7 +8,10 @@ use ex06::{ConsumedMessage, DeliverySemantics};
 use std::sync::OnceLock;
 use std::time::Duration;
 
-/// The timeout for a `poll` that looks for messages only until its deadline.
+/// The timeouts for a `poll` that looks for messages only until its deadline, from the cheapest to
+/// those of the text's tests.
+const TIMEOUTS: [Duration; 3] = [BRIEF_TIMEOUT, Duration::from_millis(10), Duration::from_millis(100)];
+/// The shortest of the [`TIMEOUTS`].
 const BRIEF_TIMEOUT: Duration = Duration::from_millis(1);
 /// The timeout for such a `poll` if it also waits in real time, which thousands of empty polls add up.
 const TINY_TIMEOUT: Duration = Duration::from_micros(50);
@@ -37,29 +40,40 @@ pub(super) fn poll_timeout(driver: &Driver) -> Duration {
     }
 }
 
-/// Returns zero, unless `poll` misses fewer messages with a longer timeout.
+/// Returns the shortest timeout with which `poll` misses the fewest messages.
 fn choose_timeout() -> Duration {
-    let missed = count_missed(Duration::ZERO);
-    let does_better = |timeout| (0..ATTEMPTS).any(|_| count_missed(timeout) < missed);
+    let mut best = Duration::ZERO;
+    let mut fewest = count_missed(best);
 
-    let needs_timeout = missed > 0 && does_better(BRIEF_TIMEOUT);
-    if !needs_timeout {
-        return Duration::ZERO;
+    for timeout in TIMEOUTS {
+        for _ in 0..ATTEMPTS {
+            if fewest == 0 {
+                break;
+            }
+
+            let missed = count_missed(timeout);
+            if missed < fewest {
+                best = timeout;
+                fewest = missed;
+            }
+        }
     }
 
-    let always_waits = (0..ATTEMPTS).all(|_| waits_in_real_time());
-    if always_waits && does_better(TINY_TIMEOUT) {
+    let always_waits = !best.is_zero() && (0..ATTEMPTS).all(|_| waits_in_real_time());
+    if always_waits && (0..ATTEMPTS).any(|_| count_missed(TINY_TIMEOUT) <= fewest) {
         TINY_TIMEOUT
     } else {
-        BRIEF_TIMEOUT
+        best
     }
 }
 
-/// Polls a new broker after each publication. Returns how many of these polls miss the new message.
+/// Polls a new broker after each publication. Counts the polls that miss the new message, and the
+/// messages that never come.
 fn count_missed(timeout: Duration) -> usize {
     let mut driver = subscribed_driver();
-
+    let mut received = Vec::new();
     let mut missed = 0;
+
     for topic in TOPICS {
         for key in 0..KEYS {
             let message = driver.next_message(Some(vec![key]));
@@ -69,9 +83,28 @@ fn count_missed(timeout: Duration) -> usize {
             let (deliveries, _) = poll(&mut driver, timeout);
             let is_delivered = deliveries.iter().any(|delivery| delivery.message.id == id);
             missed += usize::from(!is_delivered);
+            received.extend(deliveries);
         }
     }
-    missed
+
+    // A broker may wait for acknowledgements. Others are not asked for them, since the script may
+    // not need that function.
+    let mut acknowledged = 0;
+    while acknowledged < received.len() && received.len() < driver.message_count {
+        acknowledge(&mut driver, &received[acknowledged]);
+        acknowledged += 1;
+
+        let (deliveries, _) = poll(&mut driver, timeout);
+        received.extend(deliveries);
+    }
+    missed + driver.message_count.saturating_sub(received.len())
+}
+
+/// Lets the probe's consumer acknowledge `delivery`. An error shows up as an empty poll.
+fn acknowledge(driver: &mut Driver, delivery: &ConsumedMessage) {
+    let name = READER.to_owned();
+    let offsets = [((delivery.topic.clone(), delivery.partition), delivery.offset)];
+    let _ = driver.broker.acknowledge(&name, &name, offsets.into_iter().collect());
 }
 
 /// Returns whether an empty poll lasts until its deadline without sleeping, as a busy loop does.

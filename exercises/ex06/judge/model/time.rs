@@ -4,7 +4,7 @@
 //! passed. An upper bound exists only in a *timed section*: from `start_stopwatch` to an
 //! `is_within` that returns true. Elsewhere, any short deadline may pass at any moment.
 
-use ex06_protocol::{PATIENCE_MS, Response, Step, WAIT_MS};
+use ex06_protocol::{Response, Step, WAIT_MS};
 
 use super::Model;
 use super::group::Group;
@@ -14,8 +14,8 @@ use crate::judge::{Case, DEFAULT_ACK_TIMEOUT_MS, DEFAULT_RETENTION_MS};
 pub(super) struct Clock {
     /// The sum of the sleeps so far.
     pub now_ms: u64,
-    /// An upper bound on the time that drains have waited, or `None` if the script allows no pauses.
-    waited_ms: Option<u64>,
+    /// Whether drains wait for a message that does not come at once.
+    is_patient: bool,
     /// The current timed section, if any.
     section: Option<TimedSection>,
 }
@@ -36,7 +36,7 @@ impl Model {
             Step::sleep { millis } | Step::linger { millis } => self.let_time_pass(millis),
             // The model leaves this time out: a backoff may be a multiple of a long timeout.
             Step::fast_forward { .. } => {}
-            Step::allow_pauses {} => self.clock.waited_ms = Some(0),
+            Step::allow_pauses {} => self.clock.is_patient = true,
             Step::start_stopwatch {} => {
                 self.end_timed_section();
                 if let Some(limit_ms) = confirmed_limit_ms(case, self.report.at) {
@@ -61,16 +61,10 @@ impl Model {
         }
     }
 
-    /// Records that a drain may have waited for a message. Many such waits add up to the default
-    /// timeout, which may then take held messages from the members of any group.
+    /// Records that a drain may have waited for a message. Outside a timed section, that outlasts
+    /// the default timeout, which may take held messages from the members of any group.
     pub(super) fn allow_for_wait(&mut self) {
-        let Some(waited_ms) = &mut self.clock.waited_ms else {
-            return;
-        };
-        *waited_ms += PATIENCE_MS;
-
-        // The other half is left for `fast_forward` and the calls themselves.
-        let may_time_out = *waited_ms > DEFAULT_ACK_TIMEOUT_MS / 2;
+        let may_time_out = self.clock.is_patient && self.clock.section.is_none();
         if may_time_out {
             for group in self.groups.values_mut() {
                 group.doubt_holders();
