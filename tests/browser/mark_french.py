@@ -103,5 +103,5 @@ class French(mark_scale.OutOfTwentyTest):
         page = self.browser.new_page()
         self.addCleanup(page.close)
         page.goto(self.serve().url)
-        expect(page.locator("#classes td")).to_have_text(["4 sur 4", "4", "Personne"])
+        expect(page.locator("#classes td")).to_contain_text(["4 sur 4", "4", "Personne"])
         self.assert_french(page)

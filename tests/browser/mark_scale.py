@@ -131,7 +131,7 @@ class OutOfTwenty(OutOfTwentyTest):
 
         page = self.open(self.serve())
         self.press(page, "f", "f")
-        expect(page.locator(".held")).to_contain_text("A doubt holds this mark")
+        expect(page.locator(".held")).to_contain_text("A question holds this mark")
         expect(page.locator("#mark-so-far")).to_have_text("Mark so far13.5 / 20")
 
         self.assertEqual(self.rescore()["ada"], "")
@@ -151,7 +151,7 @@ class OutOfTwenty(OutOfTwentyTest):
         expect(page.locator("#mark-so-far strong")).to_have_text("17")
 
         self.hand_in_again(page)
-        lapse = "The adjustment (stock +1.5: In hospital) was for earlier work. The student has no mark until you decide"
+        lapse = "The adjustment (stock +1.5: In hospital) was for earlier work. The student has no mark until you keep"
         expect(page.locator(".lapsed")).to_contain_text(lapse)
         self.press(page, "r")
         expect(page.locator("#mark-so-far")).to_have_text("Mark so far15.5 / 20")
