@@ -13,8 +13,7 @@ use moulinette_course::catalog::Package;
 use moulinette_course::starters::portable_manifest::PortableManifest;
 use moulinette_engine::grade::{BuildMode, BuildPhase, Grader};
 use moulinette_engine::run::RunError;
-use moulinette_engine::run::result_cache::Key;
-use moulinette_model::ids::CheckId;
+use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::language::Language;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::scope::Scope;
@@ -45,9 +44,9 @@ pub(crate) async fn find(
     }
 
     let sources = reference::sources(course, package);
-    let results_key = grader.cache_key(package, &sources, &Scope::All).to_string();
-    let settings = format!("renamed {names:?}");
-    let key = Key::new(sources.digest(), &[&settings, &results_key]);
+    let tests = package.select(CheckKind::is_test);
+    let label = format!("renamed {names:?}");
+    let key = grader.verdict_key(package, &sources, &tests).with(&label);
 
     let cache = grader.cache.as_ref();
     let results = match cache.and_then(|cache| cache.get(key)) {

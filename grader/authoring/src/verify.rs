@@ -46,6 +46,7 @@ mod starter_result;
 mod steps;
 mod study;
 mod translations;
+mod unchanged;
 mod walk;
 mod warnings;
 mod weaknesses;
@@ -61,6 +62,7 @@ pub use review::Review;
 pub use selection::Selection;
 use starter_result::StarterResult;
 pub(crate) use starter_result::is_compiling_the_task;
+pub use unchanged::Unchanged;
 pub use warnings::Warnings;
 pub use weaknesses::{Assessment, Weaknesses};
 use written_tests::Subject;
@@ -109,12 +111,14 @@ pub struct Verification {
     pub samples: Tally,
     /// The number of mutants for which a student's report offers a `#[test]` that was shown to fail
     /// on the mutant and to pass on the reference. `None` if no test was tried, because the
-    /// reference is wrong or was not selected.
+    /// reference is wrong or was not selected, or if checks were left out.
     pub proven_tests: Option<usize>,
     /// Whether any case or lazy solution was graded.
     pub has_graded: bool,
     /// The number of verified crates whose results came from the cache.
     pub cached: usize,
+    /// Whether checks were left out on mutants or samples, because the record vouches for them.
+    pub is_narrowed: bool,
 }
 
 /// The number of verified crates of one kind, such as mutants, and how many of them got their
@@ -144,7 +148,7 @@ impl fmt::Display for Tally {
 
 /// Verifies one exercise, whose files have had the `review`: grades the cases that `selection`
 /// chooses. Returns the further problems and the counts of cases. `earlier` are the weaknesses that
-/// the exercise had when it was last valid.
+/// the exercise had when it was last valid, and `unchanged` the results that still hold since then.
 ///
 /// Here a *case* is a crate with the results that it must get: the reference, the starter, a mutant
 /// (the reference with a deliberate mistake) or a sample submission.
@@ -155,6 +159,7 @@ pub async fn exercise(
     selection: Selection<'_>,
     review: &Review,
     earlier: Option<&Weaknesses>,
+    unchanged: &Unchanged,
 ) -> Result<Verification, RunError> {
     let course = &grader.env.course;
     let id = &package.exercise.id;
@@ -176,7 +181,10 @@ pub async fn exercise(
     }
 
     // 2. Grade the cases.
-    let plan = Plan::new(course, package, rules, selection);
+    let mut plan = Plan::new(course, package, rules, selection);
+    let (mutants, samples) =
+        plan.cases[plan.mutants.start..].split_at_mut(plan.samples.start - plan.mutants.start);
+    let is_narrowed = unchanged.narrow(grader, package, mutants, samples);
     let outcomes = case::run(grader, package, &plan.cases).await?;
 
     let mut weaknesses = Weaknesses::default();
@@ -241,7 +249,7 @@ pub async fn exercise(
             .collect();
         let proof =
             written_tests::prove(grader, package, subject(REFERENCE), correct, mutants).await?;
-        proven_tests = Some(proof.proven);
+        proven_tests = (!is_narrowed).then_some(proof.proven);
         problems.extend(proof.problems);
     }
 
@@ -276,6 +284,7 @@ pub async fn exercise(
         proven_tests,
         has_graded: !outcomes.is_empty() || selection.has_lazy_solutions(),
         cached: outcomes.iter().filter(|outcome| outcome.cached).count(),
+        is_narrowed,
     })
 }
 
@@ -310,7 +319,10 @@ pub async fn find_leaks(grader: &Grader, package: &Package) -> Result<Vec<Proble
     // Only the output of a build script needs the kit, which may take long to build.
     let mut outputs = None;
     if has_script_outputs(package) {
-        let label = format!("script outputs {:?}", package.exercise.may_publish);
+        let label = format!(
+            "script outputs {} {:?}",
+            package.key, package.exercise.may_publish
+        );
         let read = cached::with_kit(grader, package, &label, async |context| {
             Ok(leaks::read_script_outputs(&context.kit, package))
         });

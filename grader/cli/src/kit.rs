@@ -15,7 +15,7 @@ use moulinette_compile::context::Context;
 use moulinette_compile::kit::Kit;
 use moulinette_compile::prebuilt;
 use moulinette_course::Course;
-use moulinette_course::catalog::{Catalog, exercise_key};
+use moulinette_course::catalog::{Catalog, kit_key};
 use moulinette_engine::grade::Grader;
 use moulinette_engine::run::result_cache::ResultCache;
 use moulinette_engine::run::{RunError, RunOptions};
@@ -183,7 +183,7 @@ fn prune(machine: &Machine, course: &Course, catalog: &Catalog) -> io::Result<St
         // The kit stores its files under keys, which are digests of their sources. The baseline,
         // which is the reference's build for budgets, has another key than the rest of the
         // exercise's files.
-        let files_key = exercise_key(course, id);
+        let files_key = kit_key(course, id);
         let baseline_key = package.key.clone();
         keys_in_use.extend([files_key, baseline_key]);
 

@@ -7,7 +7,7 @@ use clap::Args;
 use super::{CliError, Common, Exit, output, selection, session};
 use moulinette_authoring::leaks;
 use moulinette_authoring::verify::concepts::Coverage;
-use moulinette_authoring::verify::{self, Problem, Review, Selection, Verification};
+use moulinette_authoring::verify::{self, Problem, Review, Selection, Unchanged, Verification};
 use moulinette_course::catalog::{Catalog, Package};
 use moulinette_course::suite::listing::Listing;
 use moulinette_course::{Course, Origin};
@@ -258,8 +258,22 @@ fn verify_exercises(
         }
 
         let earlier = records.as_ref().and_then(Records::earlier_weaknesses);
-        let work = verify::exercise(grader, package, &catalog.rules, selection, &review, earlier);
-        let verification = session::run_interruptible(grader, work)??;
+        let verify_without = |unchanged: &Unchanged| -> Result<Verification, CliError> {
+            let rules = &catalog.rules;
+            let work = verify::exercise(
+                grader, package, rules, selection, &review, earlier, unchanged,
+            );
+            Ok(session::run_interruptible(grader, work)??)
+        };
+
+        let trusted = records.as_ref().filter(|_| args.changed && is_full_run);
+        let unchanged = trusted.map(|it| it.find_unchanged(&grader.env.course));
+        let mut verification = verify_without(&unchanged.unwrap_or_default())?;
+
+        // Some demands concern all the results of a sample, so a part can only show that all is well.
+        if verification.is_narrowed && !verification.problems.is_empty() {
+            verification = verify_without(&Unchanged::default())?;
+        }
         selections.push(verification.has_graded);
 
         let assessment = &verification.assessment;
@@ -471,6 +485,9 @@ fn summarize(
     if verification.cached > 0 {
         let results = moulinette_report::count(verification.cached, "result");
         line += &format!("; {results} from the cache");
+    }
+    if verification.is_narrowed {
+        line += "; unchanged checks were not repeated";
     }
     line
 }

@@ -7,7 +7,8 @@
 //!
 //! All kits of one toolchain share a directory and cargo's targets, so third-party crates are
 //! compiled once. Within it, names are content digests: `<kit>` covers the two runtimes and the
-//! third-party versions, and `<ex>` the exercise's sources. Versions of a course therefore coexist.
+//! third-party versions, and `<ex>` the exercise's sources without its public tests. Versions of a
+//! course therefore coexist.
 //!
 //! ```text
 //! <cache>/kit/<toolchain>/
@@ -31,7 +32,7 @@ use std::path::{Path, PathBuf};
 use fs_err as fs;
 
 use super::{harness, instrumentation};
-use moulinette_course::catalog::exercise_key;
+use moulinette_course::catalog::kit_key;
 use moulinette_course::{Course, hash_file};
 use moulinette_host::cache;
 use moulinette_host::toolchain::Toolchain;
@@ -310,7 +311,7 @@ impl Kit {
     pub fn folder(&self, course: &Course, exercise: &ExerciseId) -> PathBuf {
         self.directory.join(format!(
             "{exercise}-{}-{}",
-            exercise_key(course, exercise),
+            kit_key(course, exercise),
             self.key
         ))
     }

@@ -72,6 +72,26 @@ pub struct Programs {
 }
 
 impl Programs {
+    /// Returns whether the submission and the test programs have compiled unchanged, so that no check
+    /// has affected the result of a test.
+    pub fn has_plain_tests(&self) -> bool {
+        let mut programs = self.tests.iter().flat_map(|tests| tests.programs.values());
+        let are_whole = programs.all(|it| it.as_ref().is_ok_and(|it| it.lost.is_empty()));
+        are_whole && self.deferred_errors.is_empty()
+    }
+
+    /// Returns whether the runner and the bench have added nothing to the findings or to the input
+    /// of the lints. A grading that knows the results of their checks can then do without them.
+    pub fn has_plain_runner(&self) -> bool {
+        let mut calls = self.compilations.calls.iter();
+        let is_linted = calls.any(|call| call.purpose == Purpose::Budgets);
+
+        let is_plain = |executable: &Arc<Executable>| executable.program.lost.is_empty();
+        let has_plain_bench = self.bench.iter().all(|it| it.as_ref().is_ok_and(is_plain));
+        let are_whole = self.runner.iter().all(is_plain) && has_plain_bench;
+        are_whole && !is_linted && self.deferred_errors.is_empty()
+    }
+
     /// Returns the results of the submission, given the record of each check that has run.
     pub fn to_results(&self, mut checks: Vec<CheckRecord>) -> RunResults {
         let mut findings = self.findings.clone();

@@ -76,10 +76,7 @@ pub(crate) fn find_in(
 
 /// Returns the wrong signatures in `sources`, given the `losses` of the programs of checks.
 fn find_wrong(context: &Context, sources: &Sources, losses: &[&Losses]) -> Vec<WrongSignature> {
-    if losses
-        .iter()
-        .all(|it| it.first.is_none() && it.words_of_fixes.is_empty())
-    {
+    if losses.iter().all(|it| it.is_empty()) {
         return Vec::new();
     }
 

@@ -13,6 +13,7 @@ use moulinette_model::language::Text;
 use moulinette_model::rules::CourseRules;
 
 mod assignments;
+mod check_inputs;
 mod inputs;
 mod key;
 mod package;
@@ -20,9 +21,10 @@ mod practice;
 mod release;
 mod snapshot;
 
-pub use crate::exercise_key::exercise_key;
+pub use crate::exercise_key::{Role, exercise_key, kit_key};
 pub use crate::files::assignment_part::{Part, Parts};
 pub use assignments::PartError;
+pub use check_inputs::{CheckInputs, Precision, can_read_comments};
 use inputs::{required_text, workspace_crates};
 pub use package::Package;
 pub use release::NothingReleased;

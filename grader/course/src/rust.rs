@@ -7,6 +7,7 @@
 //! Code that needs the types in a course's own item gets them from [`items::Item::parse`].
 
 pub mod cfg;
+pub mod essence;
 pub mod fields;
 pub mod functions;
 pub mod imports;

@@ -7,9 +7,9 @@ use std::sync::Arc;
 use futures_util::future::{TryFutureExt, try_join_all};
 
 use crate::run::result_cache::ResultCache;
-use crate::run::{RunError, RunOptions, lints};
+use crate::run::{Reuse, RunError, RunOptions, lints};
 use moulinette_compile::context::Environment;
-use moulinette_course::catalog::{Catalog, Package};
+use moulinette_course::catalog::{Catalog, Package, Precision};
 use moulinette_host::isolation;
 use moulinette_model::exercise::Network;
 use moulinette_model::ids::ExerciseId;
@@ -27,6 +27,7 @@ mod crate_requests;
 mod deferral;
 mod error;
 mod grading;
+mod keys;
 pub mod listing;
 mod load;
 mod lone_exercise;
@@ -97,7 +98,8 @@ impl Grader {
         let mut exercises = Vec::new();
         for package in slowest_first(&catalog) {
             let outcome = submission.exercises.get(&package.exercise.id);
-            let run_phases = |sources, options, queue| {
+            let run_phases = |sources, mut options: RunOptions, queue| {
+                options.reuse = self.recall(package, &sources, &Scope::All, Precision::Report);
                 let phase = BuildPhase::for_student(self, package, queue);
                 self.run_exercise(phase, sources, &Scope::All, options)
             };
@@ -120,6 +122,7 @@ impl Grader {
         options: RunOptions,
     ) -> Result<RunResults, RunError> {
         let mut results = self.run_phases(&phase, sources, scope, &options).await?;
+        self.remember(&options.reuse);
         temporary_paths::remove(&mut results, &self.env.scratch);
         Ok(results)
     }
@@ -139,7 +142,8 @@ impl Grader {
 
         // 3. Build: compile the sources and link them with the exercise's driver. A function that
         // does not compile becomes a placeholder, if the rubric allows that.
-        let (built, admitted) = phase.compile_deferring_errors(admitted, scope).await?;
+        let needed = options.reuse.narrow(scope);
+        let (built, admitted) = phase.compile_deferring_errors(admitted, &needed).await?;
         let build = match built {
             Ok(build) => build,
             Err(mut rejected) => {
@@ -149,8 +153,9 @@ impl Grader {
         };
 
         // 4. Run: public checks, hidden checks and budgets, and beside them the lints.
+        let Build { context, programs } = &build;
         let checks = build.run_checks(scope, options);
-        let lints = lints::run(&build.context, admitted.clone(), &build.programs, scope);
+        let lints = lints::run_unknown(context, admitted.clone(), programs, scope, &options.reuse);
         let (mut results, mut lints) = tokio::try_join!(biased; checks, lints)?;
         uncompiled::add_notes(&mut results, &admitted, phase.package);
 
@@ -177,9 +182,25 @@ impl Grader {
         sources: Sources,
         scope: &Scope,
     ) -> Result<RunResults, RunError> {
-        let phase = BuildPhase::new(self, package);
-        self.run_exercise(phase, sources, scope, self.options.clone())
+        self.check_reusing(package, sources, scope, Reuse::default())
             .await
+    }
+
+    /// Like [`Self::check`], but runs only the checks whose results `reuse` lacks, and stores their
+    /// results. `reuse` comes from [`Self::recall`].
+    pub async fn check_reusing(
+        &self,
+        package: &Package,
+        sources: Sources,
+        scope: &Scope,
+        reuse: Reuse,
+    ) -> Result<RunResults, RunError> {
+        let phase = BuildPhase::new(self, package);
+        let options = RunOptions {
+            reuse,
+            ..self.options.clone()
+        };
+        self.run_exercise(phase, sources, scope, options).await
     }
 
     /// Scores `results` that were obtained outside the grading pipeline. The scorecard lists only

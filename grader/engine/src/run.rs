@@ -32,6 +32,7 @@ pub(crate) mod reasons;
 mod repeat;
 pub mod replay;
 pub mod result_cache;
+pub(crate) mod reuse;
 mod seeds;
 pub mod self_test;
 pub mod streaming;
@@ -43,6 +44,7 @@ use checks::record;
 pub use error::{JudgeError, RunError};
 pub use hangs::FirstHang;
 use job::{CheckJob, run_in_slot};
+pub use reuse::Reuse;
 
 /// Settings that affect the results of checks.
 #[derive(Debug, Clone, Default)]
@@ -61,6 +63,8 @@ pub struct RunOptions {
     pub extra_cpu_ms: u64,
     /// Whether to leave out the budgets that hanging work cannot earn; see [`skipped_budgets`].
     pub skips_budgets: bool,
+    /// The known results of checks, which are not run again, and the receiver of new results.
+    pub reuse: Reuse,
 }
 
 /// Runs the checks selected by `scope` on a submission's compiled `programs`: public checks first,
@@ -149,14 +153,15 @@ async fn run_public(
     ids: &[CheckId],
     options: &RunOptions,
 ) -> Result<Vec<CheckRecord>, RunError> {
-    let mut jobs = Vec::new();
-    for batch in batches::public(ids, &context.package) {
-        let work = move |job: &CheckJob<'_>| job.public(&batch);
-        jobs.push(run_in_slot(context, programs, options, work));
-    }
-
-    let batch_records = try_join_all(jobs).await?;
-    Ok(batch_records.into_iter().flatten().collect())
+    let run = async |ids: Vec<CheckId>| {
+        let mut jobs = Vec::new();
+        for batch in batches::public(&ids, &context.package) {
+            let work = move |job: &CheckJob<'_>| job.public(&batch);
+            jobs.push(run_in_slot(context, programs, options, work));
+        }
+        Ok(try_join_all(jobs).await?.concat())
+    };
+    options.reuse.or_run(ids, programs, run).await
 }
 
 /// Runs the hidden checks `ids` in concurrent batches.
@@ -166,18 +171,19 @@ async fn run_hidden(
     ids: &[CheckId],
     options: &RunOptions,
 ) -> Result<Vec<CheckRecord>, RunError> {
-    let mut jobs = Vec::new();
-    for batch in batches::hidden(ids, &context.package) {
-        let work = move |job: &CheckJob<'_>| job.hidden(&batch);
-        jobs.push(run_in_slot(context, programs, options, work));
-    }
-
-    let batch_records = try_join_all(jobs).await?;
-    Ok(batch_records.into_iter().flatten().collect())
+    let run = async |ids: Vec<CheckId>| {
+        let mut jobs = Vec::new();
+        for batch in batches::hidden(&ids, &context.package) {
+            let work = move |job: &CheckJob<'_>| job.hidden(&batch);
+            jobs.push(run_in_slot(context, programs, options, work));
+        }
+        Ok(try_join_all(jobs).await?.concat())
+    };
+    options.reuse.or_run(ids, programs, run).await
 }
 
 /// Measures the budgets `ids` in one job, apart from those that the timeouts among the `earlier`
-/// results rule out. Returns no records if no bench was built.
+/// results rule out. If no bench was built, returns only the results that are known without one.
 async fn run_budgets(
     context: &Context,
     programs: &Programs,
@@ -185,32 +191,33 @@ async fn run_budgets(
     earlier: &[CheckRecord],
     options: &RunOptions,
 ) -> Result<Vec<CheckRecord>, RunError> {
-    match programs.bench.clone() {
-        None => Ok(Vec::new()),
-        Some(Err(error)) => {
+    let bench = match programs.bench.clone().transpose() {
+        Ok(bench) => bench,
+        Err(error) => {
             let detail = error.to_string();
             let not_compiled = |id| record(id, Verdict::NotCompiled, &detail);
-            Ok(ids.into_iter().map(not_compiled).collect())
+            return Ok(ids.into_iter().map(not_compiled).collect());
         }
-        Some(Ok(bench)) => {
-            let rubric = &context.package.rubric;
-            let (skipped, measured): (Vec<_>, Vec<_>) = ids
-                .into_iter()
-                .partition(|id| skipped_budgets::should_skip(id, earlier, rubric));
+    };
 
-            let not_run = |id| record(id, Verdict::NotRun, skipped_budgets::DETAIL);
-            let mut records = Vec::from_iter(skipped.into_iter().map(not_run));
-            if measured.is_empty() {
-                return Ok(records);
-            }
+    let rubric = &context.package.rubric;
+    let (skipped, measured): (Vec<_>, Vec<_>) = ids
+        .into_iter()
+        .partition(|id| skipped_budgets::should_skip(id, earlier, rubric));
 
-            let env = options.env.clone();
-            let own_files = programs.own_files.clone();
-            let job = move |context: &Context| {
-                performance::measure(context, &bench, &measured, &env, &own_files)
-            };
-            records.extend(context.job(Phase::Budgets, job).await?);
-            Ok(records)
-        }
-    }
+    let measure = async |ids: Vec<CheckId>| {
+        let Some(bench) = bench else {
+            return Ok(Vec::new());
+        };
+        let env = options.env.clone();
+        let own_files = programs.own_files.clone();
+        let job =
+            move |context: &Context| performance::measure(context, &bench, &ids, &env, &own_files);
+        context.job(Phase::Budgets, job).await
+    };
+
+    let not_run = |id| record(id, Verdict::NotRun, skipped_budgets::DETAIL);
+    let mut records = Vec::from_iter(skipped.into_iter().map(not_run));
+    records.extend(options.reuse.or_run(&measured, programs, measure).await?);
+    Ok(records)
 }

@@ -213,9 +213,7 @@ impl<'a> Extractor<'a> {
 
         // Old tar files have no magic number, so only a failure shows other contents.
         match self.extract_tar(&mut start.as_slice().chain(stream)) {
-            Err(ArchiveError::Damaged) if !format::is_tar(&start) => {
-                Err(ArchiveError::Unsupported)
-            }
+            Err(ArchiveError::Damaged) if !format::is_tar(&start) => Err(ArchiveError::Unsupported),
             result => result,
         }
     }

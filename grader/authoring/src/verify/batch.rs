@@ -47,9 +47,10 @@ pub(super) struct Member<'a> {
     /// binary.
     pub(super) number: usize,
     pub(super) sources: &'a Sources,
-    /// For a mutant, the checks to run. `None` for a crate that must run all checks, and whose own
-    /// compiler warnings are needed.
-    pub(super) checks: Option<&'a [CheckId]>,
+    /// The checks whose programs the crate needs.
+    pub(super) scope: &'a Scope,
+    /// Whether the crate's own compiler warnings are needed, which does not hold for a mutant.
+    pub(super) needs_findings: bool,
 }
 
 /// The batches of an exercise. A batch is a group of similar crates, such as mutants, that `verify`
@@ -107,11 +108,11 @@ impl<'a> Batches<'a> {
         &self,
         number: usize,
         scope: &Scope,
-        seed: u64,
+        options: &RunOptions,
     ) -> Result<Option<RunResults>, RunError> {
         for batch in &self.0 {
             if let Some(member) = batch.members.iter().find(|member| member.number == number) {
-                return batch.check(member, scope, seed).await;
+                return batch.check(member, scope, options).await;
             }
         }
         Ok(None)
@@ -164,7 +165,7 @@ impl<'a> Batch<'a> {
         &self,
         member: &Member<'_>,
         scope: &Scope,
-        seed: u64,
+        options: &RunOptions,
     ) -> Result<Option<RunResults>, RunError> {
         let Some(binary) = self.binary.get_or_try_init(|| self.build()).await? else {
             return Ok(None);
@@ -180,11 +181,19 @@ impl<'a> Batch<'a> {
             return Ok(None);
         };
 
+        // Code that does not compile may belong to another member, so such results are not kept.
+        let programs = &binary.build.programs;
+        let is_whole = programs.has_plain_runner() && programs.has_plain_tests();
+
         // An environment variable makes the shared binary run the code of this member.
         let options = RunOptions {
-            seed,
             env: metamutant::select([member.number]),
-            ..self.grader.options.clone()
+            reuse: if is_whole {
+                options.reuse.clone()
+            } else {
+                options.reuse.detach()
+            },
+            ..options.clone()
         };
         let mut build = Build {
             context: binary.build.context.clone(),
@@ -244,14 +253,9 @@ impl<'a> Batch<'a> {
 
     /// Returns the checks that any crate of the batch needs.
     fn scope(&self) -> Scope {
-        let mut ids = Vec::new();
-        for member in &self.members {
-            match member.checks {
-                Some(checks) => ids.extend_from_slice(checks),
-                None => return Scope::WithoutBudgets,
-            }
-        }
-        Scope::Only(ids)
+        let is_needed = |id: &CheckId| self.members.iter().any(|it| it.scope.contains(id));
+        let ids = self.package.checks.iter().map(|check| check.id.clone());
+        Scope::Only(ids.filter(is_needed).collect())
     }
 }
 
@@ -260,7 +264,7 @@ impl Binary<'_> {
     /// Returns `None` if those sources are refused or do not compile. A mutant needs no findings,
     /// so it is not linted.
     async fn lint_alone(&self, member: &Member<'_>) -> Result<Option<Vec<Finding>>, RunError> {
-        if member.checks.is_some() {
+        if !member.needs_findings {
             return Ok(Some(Vec::new()));
         }
         let linted = self.phase.lint(member.sources.clone()).await?;

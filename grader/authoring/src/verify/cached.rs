@@ -9,11 +9,10 @@ use moulinette_compile::reference;
 use moulinette_course::catalog::Package;
 use moulinette_engine::grade::{BuildPhase, Grader};
 use moulinette_engine::run::RunError;
-use moulinette_engine::run::result_cache::Key;
-use moulinette_model::scope::Scope;
+use moulinette_model::ids::CheckKind;
 
-/// Returns the result of `compute`, which is cached as long as the reference's results are. `label`
-/// names the fact, and has any further input that the fact depends on.
+/// Returns the result of `compute`, which is cached as long as the reference's verdicts on the hidden
+/// checks are. `label` names the fact, and has any further input that the fact depends on.
 pub(super) async fn with_kit<T: Serialize + DeserializeOwned>(
     grader: &Grader,
     package: &Package,
@@ -21,8 +20,8 @@ pub(super) async fn with_kit<T: Serialize + DeserializeOwned>(
     compute: impl AsyncFnOnce(&Context) -> Result<T, RunError>,
 ) -> Result<T, RunError> {
     let sources = reference::sources(&grader.env.course, package);
-    let results_key = grader.cache_key(package, &sources, &Scope::All).to_string();
-    let key = Key::new(sources.digest(), &[label, &results_key]);
+    let hidden = package.select(|kind| kind == CheckKind::Hidden);
+    let key = grader.verdict_key(package, &sources, &hidden).with(label);
     if let Some(cache) = &grader.cache
         && let Some(value) = cache.get_value(key)
     {

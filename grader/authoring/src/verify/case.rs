@@ -4,13 +4,14 @@
 use std::cell::Cell;
 
 use futures_util::future::try_join_all;
+use serde::{Deserialize, Serialize};
 
 use super::batch::{Batches, Member, Version};
+use super::reference_and_template::template_sources;
 use moulinette_compile::reference;
-use moulinette_course::catalog::Package;
+use moulinette_course::catalog::{Package, Precision};
 use moulinette_engine::grade::Grader;
-use moulinette_engine::run::RunError;
-use moulinette_engine::run::result_cache::Key;
+use moulinette_engine::run::{Reuse, RunError, RunOptions};
 use moulinette_model::ids::{CheckId, CheckKind};
 use moulinette_model::progress::Event;
 use moulinette_model::run_results::{CheckRecord, CompileError, RunResults};
@@ -38,10 +39,50 @@ pub struct VerifyCase<'p> {
     pub judge: Expectation<'p>,
 }
 
+/// The results of a crate, as the cache has them.
+#[derive(Serialize, Deserialize)]
+struct Stored {
+    /// The digest of the crate with its comments, on which the lines in `results` depend.
+    sources: String,
+    results: RunResults,
+}
+
 impl VerifyCase<'_> {
-    /// Returns the key under which the results of this crate are cached.
-    pub(super) fn cache_key(&self, grader: &Grader, package: &Package) -> Key {
-        grader.cache_key(package, &self.sources, &self.scope)
+    /// Returns the cached results of this crate, unless an edit of its comments may have moved a line
+    /// that `verify` would show.
+    pub(super) fn read_cache(&self, grader: &Grader, package: &Package) -> Option<RunResults> {
+        let key = grader.verdict_key(package, &self.sources, &self.scope);
+        let Stored { sources, results } = grader.cache.as_ref()?.get_value(key)?;
+        if sources == self.sources.digest().to_string() {
+            return Some(results);
+        }
+
+        let course = &grader.env.course;
+        let is_reference = self.sources == reference::sources(course, package);
+        let is_starter = self.sources == template_sources(course, package);
+        let has_findings =
+            matches!(&results, RunResults::Graded { findings, .. } if !findings.is_empty());
+
+        let shows_findings = is_reference && has_findings;
+        let shows_errors = is_starter && !results.errors().is_empty();
+        let is_wrong = !(self.judge)(&results).is_empty();
+        (!shows_findings && !shows_errors && !is_wrong).then_some(results)
+    }
+
+    /// Caches the `results` of this crate. Undecided results only remove the older ones.
+    fn write_cache(&self, grader: &Grader, package: &Package, results: &RunResults) {
+        let Some(cache) = &grader.cache else {
+            return;
+        };
+
+        let key = grader.verdict_key(package, &self.sources, &self.scope);
+        if results.is_decided() {
+            let sources = self.sources.digest().to_string();
+            let results = results.clone();
+            cache.insert_value(key, &Stored { sources, results });
+        } else {
+            cache.remove(key);
+        }
     }
 }
 
@@ -90,7 +131,8 @@ pub async fn run(
     }
 
     let uncached = jobs.iter().filter(|job| job.cached.is_none());
-    let gradings = count_whole_gradings(package, uncached.map(|job| &job.case.scope));
+    let scopes = uncached.filter_map(|job| job.needed.as_ref());
+    let gradings = count_whole_gradings(package, scopes);
     grader.env.optimise_judge_for(package, gradings).await?;
 
     // Cases that differ only in function bodies are compiled together, in batches, to save time.
@@ -138,6 +180,10 @@ struct Job<'a> {
     case: &'a VerifyCase<'a>,
     scope: SplitScope,
     cached: Option<RunResults>,
+    /// The results of single checks that still hold, if the whole results are not cached.
+    reuse: Reuse,
+    /// The checks other than budgets whose programs must be built, if the scope has such checks.
+    needed: Option<Scope>,
 }
 
 impl<'a> Job<'a> {
@@ -147,17 +193,22 @@ impl<'a> Job<'a> {
         number: usize,
         case: &'a VerifyCase<'a>,
     ) -> Self {
-        let cached = match &grader.cache {
-            Some(cache) => cache.get(case.cache_key(grader, package)),
-            None => None,
+        let cached = case.read_cache(grader, package);
+        let reuse = match cached {
+            Some(_) => Reuse::default(),
+            None => grader.recall(package, &case.sources, &case.scope, Precision::Verdict),
         };
+
+        let scope = SplitScope::new(&case.scope, package);
         Self {
             grader,
             package,
             number,
             case,
-            scope: SplitScope::new(&case.scope, package),
+            needed: scope.functional.as_ref().map(|it| reuse.narrow(it)),
+            scope,
             cached,
+            reuse,
         }
     }
 
@@ -177,14 +228,15 @@ impl<'a> Job<'a> {
             return None;
         }
 
-        let checks = match self.scope.functional.as_ref()? {
-            Scope::Only(ids) | Scope::FailFast(ids) => Some(ids.as_slice()),
-            Scope::All | Scope::WithoutBudgets => None,
-        };
-        Some(Member {
+        let scope = self.needed.as_ref()?;
+        let suite = &self.package.suite;
+        let has_no_check = matches!(scope, Scope::Only(ids) if ids.is_empty());
+
+        (!has_no_check).then(|| Member {
             number: self.number,
             sources: &self.case.sources,
-            checks,
+            scope,
+            needs_findings: suite.tests.iter().all(|test| scope.contains(&test.id)),
         })
     }
 
@@ -195,9 +247,7 @@ impl<'a> Job<'a> {
             Some(results) => results.clone(),
             None => {
                 let results = self.grade(batches).await?;
-                if let Some(cache) = &self.grader.cache {
-                    cache.insert(self.case.cache_key(self.grader, self.package), &results);
-                }
+                self.case.write_cache(self.grader, self.package, &results);
                 results
             }
         };
@@ -249,9 +299,15 @@ impl<'a> Job<'a> {
         let Some(scope) = &self.scope.functional else {
             return Ok(None);
         };
-        let seed = self.grader.options.seed;
-        match batches.check(self.number, scope, seed).await? {
-            Some(results) => Ok(Some(results)),
+        let options = RunOptions {
+            reuse: self.reuse.clone(),
+            ..self.grader.options.clone()
+        };
+        match batches.check(self.number, scope, &options).await? {
+            Some(results) => {
+                self.grader.remember(&self.reuse);
+                Ok(Some(results))
+            }
             None => Ok(Some(self.check_alone(scope).await?)),
         }
     }
@@ -265,7 +321,10 @@ impl<'a> Job<'a> {
 
     async fn check_alone(&self, scope: &Scope) -> Result<RunResults, RunError> {
         let sources = self.case.sources.clone();
-        self.grader.check(self.package, sources, scope).await
+        let reuse = self.reuse.clone();
+        self.grader
+            .check_reusing(self.package, sources, scope, reuse)
+            .await
     }
 }
 

@@ -41,6 +41,7 @@ mod types;
 
 pub(super) use experiment::Passes;
 use experiment::{Comparisons, Experiment, Subject};
+use functions::Function;
 
 /// The results of the lazy solutions of one exercise.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -216,12 +217,17 @@ fn cache_key(subject: &Subject<'_>) -> Key {
         functions,
         ..
     } = subject;
-    let results_key = grader.cache_key(package, reference, &Scope::All);
-    let inputs = format!("{results_key} {functions:?}");
-    Key::new(
-        reference.digest(),
-        &["study of lazy work", env!("CARGO_PKG_VERSION"), &inputs],
-    )
+    let counted = Scope::Only(subject.counted_checks());
+    let describe = |it: &Function| format!("{} {:?} {}", it.name, it.bodies, it.is_in_starter);
+    let inputs = Vec::from_iter(functions.iter().map(describe));
+
+    let label = format!(
+        "study of lazy work {} {inputs:?}",
+        env!("CARGO_PKG_VERSION")
+    );
+    grader
+        .verdict_key(package, reference, &counted)
+        .with(&label)
 }
 
 /// Returns the study of an exercise whose reference does not compile with the lazy bodies added.
@@ -292,7 +298,7 @@ fn describe_functions(
         let function = &subject.functions[index];
         let message = "a function loses no points with a lazy body; add a test that the body fails";
         let body = solution::shorten(&function.bodies[body]);
-        let detail = format!("`{body}` at {}:{}", function.file, function.line);
+        let detail = format!("`{body}` in {}", function.file);
         warnings.push(Warning::new("lazy", &function.name, message).with_detail(detail));
     }
 

@@ -12,16 +12,18 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
-use super::Weaknesses;
 use super::crates::Crates;
 use super::samples::Sample;
 use super::warnings::FULL_MARKS;
+use super::{Unchanged, Weaknesses};
+use crate::samples;
 use moulinette_compile::kit;
-use moulinette_course::Course;
-use moulinette_course::catalog::Package;
+use moulinette_course::catalog::{Package, Role, can_read_comments};
 use moulinette_course::config::crates::GENERAL_MANIFEST;
 use moulinette_course::config::lint_tools;
-use moulinette_model::ids::ExerciseId;
+use moulinette_course::rust::essence;
+use moulinette_course::{Course, hash_file};
+use moulinette_model::ids::{CheckKind, ExerciseId};
 use moulinette_model::lint::Tool;
 
 mod prose;
@@ -33,6 +35,10 @@ const HEADER: &str =
 
 /// The number of hexadecimal digits that are kept of a digest.
 const DIGITS: usize = 16;
+
+/// The names of the inputs that are no files, and concern only the public tests.
+const STAGES: &str = "the stages";
+const TESTS_HEADERS: &str = "the requirements of the tests";
 
 /// Everything that decides the results of an exercise's reference, starter, mutants and samples.
 /// Nothing in it depends on the host or on its release of Rust.
@@ -62,22 +68,40 @@ impl Record {
         let crates = Crates::of(course, &package.exercise);
 
         let mut inputs = BTreeMap::new();
+        let has_lints = package.lints().next().is_some();
+        let keeps_comments = has_lints || can_read_comments(course, package);
         for (folder, manifest) in &crates.of_course {
             for path in list_paths(course, folder) {
                 if path == format!("{folder}/Cargo.toml") {
                     inputs.insert(path, digest_json(manifest));
                 } else if !prose::is_file(course, package, &path) {
-                    inputs.insert(path.clone(), digest_without_prose(course, package, &path));
+                    let digest = digest_without_prose(course, id, &path, keeps_comments);
+                    inputs.insert(path, digest);
                 }
             }
         }
 
         for sample in Sample::all(course, id) {
-            inputs.insert(sample.folder(), digest_sample(course, package, &sample));
+            let expected = sample.expected_path();
+            let digest = digest_without_prose(course, id, &expected, keeps_comments);
+            inputs.insert(expected, digest);
+            inputs.insert(
+                sample.folder(),
+                digest_sample(course, id, &sample, keeps_comments),
+            );
         }
 
         let mut insert = |name: &str, value| inputs.insert(name.to_owned(), value);
         insert("the locked crates", digest_json(&crates.describe(course)));
+        insert(
+            TESTS_HEADERS,
+            digest_requirements(package, CheckKind::is_test),
+        );
+        insert(
+            "the requirements of the other checks",
+            digest_requirements(package, |kind| !kind.is_test()),
+        );
+        insert(STAGES, digest_stages(package));
         insert("the rubric's rules", digest_rules(course, package));
         insert(
             "the version of moulinette",
@@ -121,6 +145,45 @@ impl Record {
         self.general_crates == other.general_crates
     }
 
+    /// Returns the results that still hold since the `earlier` record of the exercise `id`.
+    pub fn find_unchanged(&self, earlier: &Self, course: &Course, id: &ExerciseId) -> Unchanged {
+        // Git may have merged two records into that of a state which was never verified.
+        if earlier.digest != digest_json(&earlier.inputs) {
+            return Unchanged::default();
+        }
+
+        let mut unchanged = Unchanged {
+            kinds: vec![
+                CheckKind::Spec,
+                CheckKind::Case,
+                CheckKind::Hidden,
+                CheckKind::Budget,
+            ],
+            edited_samples: Vec::new(),
+        };
+        for name in self.changes_since(earlier) {
+            if let Some(sample) = name.strip_suffix(&format!("/{}", samples::EXPECTED)) {
+                unchanged.edited_samples.push(sample.to_owned());
+                continue;
+            }
+
+            let mut roles = Vec::from_iter(
+                course
+                    .below(name)
+                    .map(|(path, _)| Role::of(course, id, path)),
+            );
+            if [STAGES, TESTS_HEADERS].contains(&name) {
+                roles.push(Role::Tests);
+            } else if roles.is_empty() {
+                roles.push(Role::of(course, id, name));
+            }
+            unchanged
+                .kinds
+                .retain(|kind| !roles.iter().any(|role| role.affects(*kind)));
+        }
+        unchanged
+    }
+
     /// Returns the names of the inputs that differ from those of the `earlier` record.
     pub fn changes_since<'a>(&'a self, earlier: &'a Self) -> Vec<&'a str> {
         let mut names = BTreeSet::from_iter(self.inputs.keys().chain(earlier.inputs.keys()));
@@ -143,21 +206,57 @@ fn list_paths(course: &Course, folder: &str) -> Vec<String> {
     paths
 }
 
-/// Returns a digest of the file or folder at `path`.
-fn digest_without_prose(course: &Course, package: &Package, path: &str) -> String {
-    match prose::read_settings(course, &package.exercise.id, path) {
-        Some(settings) => digest_json(&settings),
-        None => shorten(course.digest(&[path])),
+/// Returns a digest of the file or folder at `path`, which the exercise `id` uses.
+fn digest_without_prose(
+    course: &Course,
+    id: &ExerciseId,
+    path: &str,
+    keeps_comments: bool,
+) -> String {
+    if let Some(settings) = prose::read_settings(course, id, path) {
+        return digest_json(&settings);
     }
+
+    let mut hasher = blake3::Hasher::new();
+    let file = course.bytes(path).map(|bytes| (path, bytes));
+    for (path, bytes) in file.into_iter().chain(course.below(path)) {
+        match str::from_utf8(bytes) {
+            Ok(text) if path.ends_with(".rs") && !keeps_comments => {
+                hash_file(&mut hasher, path, essence::of(text).as_bytes());
+            }
+            _ => hash_file(&mut hasher, path, bytes),
+        }
+    }
+    shorten(hasher.finalize())
 }
 
-/// Returns a digest of the stored files of `sample`.
-fn digest_sample(course: &Course, package: &Package, sample: &Sample) -> String {
+/// Returns a digest of the stored files of `sample`, apart from its expected results.
+fn digest_sample(
+    course: &Course,
+    id: &ExerciseId,
+    sample: &Sample,
+    keeps_comments: bool,
+) -> String {
     let mut digests = Vec::new();
     for (path, _) in course.below(&sample.folder()) {
-        digests.push(digest_without_prose(course, package, path));
+        if path != sample.expected_path() {
+            digests.push(digest_without_prose(course, id, path, keeps_comments));
+        }
     }
     digest_json(&digests)
+}
+
+/// Returns a digest of the functions and the tests of each stage.
+fn digest_stages(package: &Package) -> String {
+    let stages = package.exercise.stages.iter();
+    digest_json(&Vec::from_iter(stages.map(|it| (&it.functions, &it.tests))))
+}
+
+/// Returns a digest of the requirements that each check names in its doc comment. They decide which
+/// functions a check needs, and whether it tests an extension.
+fn digest_requirements(package: &Package, is_selected: fn(CheckKind) -> bool) -> String {
+    let checks = package.checks.iter().filter(|it| is_selected(it.id.kind()));
+    digest_json(&Vec::from_iter(checks.map(|it| (&it.id, &it.requirements))))
 }
 
 /// Returns a digest of the settings that decide which checks run and which verdicts they give.

@@ -15,7 +15,6 @@ use moulinette_engine::grade::{BuildMode, BuildPhase, Grader};
 use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_model::ids::CheckKind;
 use moulinette_model::run_results::RunResults;
-use moulinette_model::scope::Scope;
 
 /// The results of one exercise on several seeds.
 #[derive(Debug)]
@@ -111,11 +110,8 @@ async fn run_cases(
         members.push(Member {
             number,
             sources: &case.sources,
-            // `None` stands for all checks.
-            checks: match &case.scope {
-                Scope::Only(ids) => Some(ids),
-                _ => None,
-            },
+            scope: &case.scope,
+            needs_findings: false,
         });
     }
     let reference = reference::sources(&grader.env.course, package);
@@ -160,16 +156,17 @@ async fn grade_on_seeds(
         let phase = &phase;
         let own_build = &own_build;
         async move {
-            // This is `None` if no batch can run the case.
-            if let Some(results) = batches.check(number, &case.scope, seed).await? {
-                return Ok(results);
-            }
-
-            let compile = || phase.build(case.sources.clone(), BuildMode::Clean(&case.scope));
             let options = RunOptions {
                 seed,
                 ..grader.options.clone()
             };
+
+            // This is `None` if no batch can run the case.
+            if let Some(results) = batches.check(number, &case.scope, &options).await? {
+                return Ok(results);
+            }
+
+            let compile = || phase.build(case.sources.clone(), BuildMode::Clean(&case.scope));
             match own_build.get_or_try_init(compile).await? {
                 Ok(build) => build.run_checks(&case.scope, &options).await,
                 // The sources were refused or did not compile. That is the result for every seed.

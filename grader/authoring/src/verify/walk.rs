@@ -16,15 +16,16 @@ use crate::{unknown_items, written};
 use moulinette_compile::kit::KitError;
 use moulinette_compile::kit::cargo_test::{CargoTest, CratePlace};
 use moulinette_compile::reference;
-use moulinette_course::catalog::{Catalog, Package};
+use moulinette_course::catalog::{Catalog, Package, can_read_comments};
 use moulinette_course::manifest::Manifest;
+use moulinette_course::rust::essence;
 use moulinette_course::{Course, hash_file};
 use moulinette_engine::grade::Grader;
 use moulinette_engine::run::RunError;
 use moulinette_engine::run::result_cache::Key;
 use moulinette_host::scheduler::Phase;
+use moulinette_model::ids::CheckKind;
 use moulinette_model::rules::CourseRules;
-use moulinette_model::scope::Scope;
 
 mod comparison;
 mod documentation;
@@ -193,20 +194,28 @@ fn run_init(
     Ok(files)
 }
 
-/// Returns a key that covers the repository's `files` and the reference's results.
+/// Returns a key that covers the repository's `files` and the reference's verdicts on the tests.
 fn cache_key(grader: &Grader, package: &Package, files: &Files, progress: Progress) -> Key {
+    let course = &grader.env.course;
+    let ignores_comments = !can_read_comments(course, package);
+
     let mut hasher = blake3::Hasher::new();
     for (path, bytes) in files {
         // A correction of the statement cannot change what cargo does.
-        if !path.ends_with("/STATEMENT.md") && !path.ends_with("/files.lock") {
-            hash_file(&mut hasher, path, bytes);
+        if path.ends_with("/STATEMENT.md") || path.ends_with("/files.lock") {
+            continue;
+        }
+        match str::from_utf8(bytes) {
+            Ok(text) if ignores_comments && path.ends_with(".rs") => {
+                hash_file(&mut hasher, path, essence::of(text).as_bytes());
+            }
+            _ => hash_file(&mut hasher, path, bytes),
         }
     }
 
-    let sources = reference::sources(&grader.env.course, package);
-    let results_key = grader.cache_key(package, &sources, &Scope::All).to_string();
-    let label = format!("cargo test {progress:?}");
-    Key::new(hasher.finalize(), &[&label, &results_key])
+    let sources = reference::sources(course, package);
+    let key = grader.verdict_key(package, &sources, &package.select(CheckKind::is_test));
+    key.with(&format!("cargo test {progress:?} {}", hasher.finalize()))
 }
 
 /// Writes `files` and a lockfile into the folder of `cargo`, and returns the place of the exercise.

@@ -158,12 +158,27 @@ fn test_of(record: &CheckRecord) -> Option<&str> {
     record.counterexample.as_ref()?.test.as_deref()
 }
 
-/// Returns the cache key for the proof of a mutant's test. A proof depends on the mutant's results,
-/// and on the starter's manifest.
+/// Returns the cache key for the proof of a mutant's test. That key covers the starter's manifest,
+/// with which the test must compile.
 fn proof_key(grader: &Grader, package: &Package, case: &VerifyCase<'_>) -> Key {
-    let starter = format!("templates/{}/Cargo.toml", package.exercise.id);
-    let results = format!("failures of {:?}", case.cache_key(grader, package));
-    Key::new(grader.env.course.digest(&[&starter]), &[&results])
+    hidden_key(grader, package, case).with("failures")
+}
+
+/// Returns a key for the verdicts of the hidden checks of `case`.
+fn hidden_key(grader: &Grader, package: &Package, case: &VerifyCase<'_>) -> Key {
+    let scope = Scope::Only(list_hidden_checks(package, case));
+    grader.verdict_key(package, &case.sources, &scope)
+}
+
+/// Returns the hidden checks in the scope of `case`.
+fn list_hidden_checks(package: &Package, case: &VerifyCase<'_>) -> Vec<CheckId> {
+    let mut ids = Vec::new();
+    for check in &package.checks {
+        if check.id.kind() == CheckKind::Hidden && case.scope.contains(&check.id) {
+            ids.push(check.id.clone());
+        }
+    }
+    ids
 }
 
 /// Finds and runs the tests of one exercise.
@@ -181,7 +196,7 @@ impl Prover<'_> {
             return Ok(subject.version.clone());
         }
 
-        let scope = Scope::Only(self.hidden_checks(subject.case));
+        let scope = Scope::Only(list_hidden_checks(self.package, subject.case));
         let sources = subject.case.sources.clone();
         let Ok(build) = self.phase.build(sources, BuildMode::Clean(&scope)).await? else {
             return Ok(None);
@@ -191,17 +206,6 @@ impl Prover<'_> {
             .programs
             .runner
             .map(|runner| Version { runner, number: 0 }))
-    }
-
-    /// Returns the hidden checks in the scope of `case`.
-    fn hidden_checks(&self, case: &VerifyCase<'_>) -> Vec<CheckId> {
-        let mut ids = Vec::new();
-        for check in &self.package.checks {
-            if check.id.kind() == CheckKind::Hidden && case.scope.contains(&check.id) {
-                ids.push(check.id.clone());
-            }
-        }
-        ids
     }
 
     /// Returns the programs and options that run hidden checks on `version`, the build of `case`.
@@ -232,6 +236,10 @@ impl Prover<'_> {
         let case = mutant.case;
         let mut examination = Examination::default();
 
+        if list_hidden_checks(self.package, case).is_empty() {
+            return Ok(examination);
+        }
+
         let key = proof_key(self.grader, self.package, case);
         if let Some(cache) = &self.grader.cache
             && let Some(records) = cache.get_value::<Vec<CheckRecord>>(key)
@@ -248,7 +256,7 @@ impl Prover<'_> {
         let context = self.phase.context().await?;
         let (programs, options) = self.prepare(case, &version);
 
-        for id in self.hidden_checks(case) {
+        for id in list_hidden_checks(self.package, case) {
             let record = run::replay::whole_check(context, &programs, id, &options).await?;
             examination.offer = test_of(&record).map(|body| Offer {
                 case,

@@ -4,10 +4,10 @@ use std::io;
 use std::path::Path;
 
 use crate::{CliError, Common, output};
-use moulinette_authoring::verify::Weaknesses;
 use moulinette_authoring::verify::record::Record;
-use moulinette_course::Origin;
+use moulinette_authoring::verify::{Unchanged, Weaknesses};
 use moulinette_course::catalog::Package;
+use moulinette_course::{Course, Origin};
 use moulinette_engine::grade::Grader;
 use moulinette_model::ids::ExerciseId;
 
@@ -56,6 +56,14 @@ impl<'a> Records<'a> {
         };
         let can_build = stored.has_general_crates_of(&self.current) || resolve().unwrap_or(false);
         can_build.then_some(&stored.weaknesses)
+    }
+
+    /// Returns the results of the last successful verification that still hold for `course`.
+    pub(super) fn find_unchanged(&self, course: &Course) -> Unchanged {
+        match &self.stored {
+            Some(stored) => self.current.find_unchanged(stored, course, self.id),
+            None => Unchanged::default(),
+        }
     }
 
     /// Returns the weaknesses that the exercise had when it was last valid.

@@ -17,7 +17,7 @@ use super::workspace::backdate_protocol;
 use super::{JudgeBuild, KitError, PROFILE, cargo, first_error, judge_build, package_graph};
 use crate::instrumentation::{COMPILER_FLAGS, LINKER_FLAG};
 use moulinette_course::Course;
-use moulinette_course::catalog::exercise_key;
+use moulinette_course::catalog::kit_key;
 use moulinette_host::confined_cargo::ConfinedCargo;
 use moulinette_host::scheduler;
 use moulinette_host::toolchain::Toolchain;
@@ -101,7 +101,7 @@ impl Build<'_> {
         if let Some(confined) = self.confined {
             confined.copy_dependencies(|| self.cargo())?;
         } else if self.has_judge {
-            let version = exercise_key(self.course, self.exercise);
+            let version = kit_key(self.course, self.exercise);
             backdate_protocol(self.workspace, self.target, self.exercise, &version)?;
         }
 

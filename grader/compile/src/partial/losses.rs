@@ -72,6 +72,11 @@ pub struct Losses {
 }
 
 impl Losses {
+    /// Returns whether the program has compiled unchanged.
+    pub(crate) fn is_empty(&self) -> bool {
+        self.first.is_none() && self.words_of_fixes.is_empty()
+    }
+
     /// Returns why the item, method or field `name` of `file` was disabled, or `None` if it was not
     /// disabled.
     pub fn get(&self, file: &str, name: &str) -> Option<&Loss> {

@@ -27,6 +27,7 @@ use moulinette_model::points::Points;
 use moulinette_model::rubric::Rubric;
 use moulinette_model::rules::CourseRules;
 use moulinette_model::scale::Scale;
+use moulinette_model::scope::Scope;
 use moulinette_model::starter::Starter;
 
 mod check_list;
@@ -84,6 +85,12 @@ impl Package {
         }
         checks.sort();
         checks
+    }
+
+    /// Returns the scope of the checks with a kind that `is_selected`.
+    pub fn select(&self, is_selected: impl Fn(CheckKind) -> bool) -> Scope {
+        let ids = self.checks.iter().map(|check| check.id.clone());
+        Scope::Only(ids.filter(|id| is_selected(id.kind())).collect())
     }
 
     /// Returns whether the exercise has a second protocol and driver, which come from a `checks.rs`

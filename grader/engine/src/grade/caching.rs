@@ -1,6 +1,5 @@
 //! Skips the phases of an exercise whose results are cached, or are being computed already.
 
-use std::borrow::Cow;
 use std::sync::Arc;
 
 use super::summary::Graded;
@@ -9,11 +8,8 @@ use crate::run::result_cache::Key;
 use crate::run::{FirstHang, RunError, RunOptions};
 use moulinette_compile::programs::list_placeholders;
 use moulinette_course::catalog::Package;
-use moulinette_course::config::crates::extra_folder;
-use moulinette_host::isolation;
 use moulinette_host::scheduler::Queue;
 use moulinette_model::run_results::RunResults;
-use moulinette_model::scope::Scope;
 use moulinette_model::skipped_budgets;
 use moulinette_submission::load::{LoadOutcome, Sources};
 
@@ -25,59 +21,6 @@ struct Obtained {
 }
 
 impl Grader {
-    /// Returns the key under which [`Self::grade`] caches the results for `sources`.
-    pub fn grading_key(&self, package: &Package, sources: &Sources) -> Key {
-        let key = self.cache_key(package, sources, &Scope::All);
-        if !package.rubric.verdict_rules().defers_errors {
-            return key;
-        }
-
-        // No cached result may hide the error of `check_starter`.
-        let starter = moulinette_compile::reference::starter(&self.env.course, package);
-        Key::new(starter.digest(), &["deferred errors", &key.to_string()])
-    }
-
-    /// Returns the key for the results of [`Self::check`], which defers no compile errors.
-    pub fn cache_key(&self, package: &Package, sources: &Sources, scope: &Scope) -> Key {
-        let unsupported = self.unsupported(package);
-        let layers = isolation::active_layers(&self.env.sandbox);
-        // A grading without `--allow-host-loopback` must not reuse a result from the host's network.
-        // That option changes no active layer, but decides whether the exercise lacks its network.
-        let network = package.exercise.network;
-        let lacks_network = isolation::missing_network(&self.env.sandbox, network).is_some();
-        let host = format!("{unsupported:?} {layers:?} {lacks_network}");
-
-        // A handout cannot compare a submission's signatures with the reference's.
-        let is_handout = self.env.course.handout().is_some();
-        let RunOptions {
-            seed, shrink, env, ..
-        } = &self.options;
-        let mut rules = package.rubric.verdict_rules().clone();
-        rules.retain(|id| scope.contains(id));
-        rules.defers_errors = false;
-        let settings = format!("{scope:?} {rules:?} {seed} {shrink} {env:?} {host} {is_handout}");
-
-        // A partial upload is built with the starter's code, which the package's key leaves out.
-        let mut sources = Cow::Borrowed(sources);
-        if sources.is_partial() {
-            sources.to_mut().complete(&package.exercise);
-        }
-
-        let extra_folder = extra_folder(&package.exercise.id);
-        let extra_crates = self.env.course.digest(&[&extra_folder]).to_hex();
-        let kit_key = self.env.kit.key();
-        Key::new(
-            sources.digest(),
-            &[
-                &package.key,
-                kit_key,
-                &extra_crates,
-                self.env.engine_digest,
-                &settings,
-            ],
-        )
-    }
-
     /// Returns the cached results of the exercise `package` for one submission. If there are none,
     /// calls `phases` to build the exercise's sources and run the checks, and caches the results.
     ///

@@ -102,9 +102,9 @@ pub async fn list_with_phase(
     };
 
     let path = kept_path(&env.kit, &env.course, package);
-    // Cache the text in the kit. Another build of the grader may find other tests, so the cached
-    // copy starts with the digest of the grader's code.
-    let kept = format!("{}{text}", env.engine_digest);
+    // Cache the text in the kit. Another build of the grader may find other tests, and the kit
+    // outlasts an edit of the tests. So the cached copy starts with the digests of both.
+    let kept = format!("{}{}{text}", env.engine_digest, package.key);
     if let Err(error) = cache::write_checked(&path, &kept) {
         tracing::debug!("cannot keep the list of tests: {error}");
     }
@@ -131,7 +131,9 @@ pub fn read_kept(
     let kept = cache::read_checked(&kept_path(kit, course, package))?;
     // The kit outlasts edits of the starter's code, which can change the list.
     let is_current = kept.contains(&package.suite.listing.digest);
-    let text = kept.strip_prefix(engine_digest)?;
+    let text = kept
+        .strip_prefix(engine_digest)?
+        .strip_prefix(&package.key)?;
     is_current.then(|| text.to_owned())
 }
 

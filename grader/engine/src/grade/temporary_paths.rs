@@ -10,7 +10,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use moulinette_host::workdir;
-use moulinette_model::run_results::RunResults;
+use moulinette_model::run_results::{CheckRecord, RunResults};
 
 /// Makes each path in `results` relative, if it leads into a working directory below `scratch`.
 pub(super) fn remove(results: &mut RunResults, scratch: &Path) {
@@ -26,7 +26,14 @@ pub(super) fn remove(results: &mut RunResults, scratch: &Path) {
 
     remove_from(findings, scratch);
     remove_from(errors, scratch);
-    for check in checks.iter_mut().filter(|check| !check.verdict.is_pass()) {
+    for check in checks {
+        remove_from_check(check, scratch);
+    }
+}
+
+/// Like [`remove`], for the result of one check.
+pub(super) fn remove_from_check(check: &mut CheckRecord, scratch: &Path) {
+    if !check.verdict.is_pass() {
         // This field is not serialised.
         let was_refused_a_thread = check.was_refused_a_thread;
         remove_from(check, scratch);

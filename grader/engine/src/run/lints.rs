@@ -2,8 +2,8 @@
 
 use std::time::Instant;
 
-use super::RunError;
 use super::checks::record;
+use super::{Reuse, RunError};
 use moulinette_compile::context::Context;
 use moulinette_compile::lints::{self, Linted};
 use moulinette_compile::programs::Programs;
@@ -17,6 +17,21 @@ use moulinette_model::run_results::CheckRecord;
 use moulinette_model::scope::Scope;
 use moulinette_model::verdict::Verdict;
 use moulinette_submission::policy::Admitted;
+
+/// Like [`run`], but only for the lints whose results `reuse` does not know.
+pub(crate) async fn run_unknown(
+    context: &Context,
+    admitted: Admitted,
+    programs: &Programs,
+    scope: &Scope,
+    reuse: &Reuse,
+) -> Result<Vec<CheckRecord>, RunError> {
+    let mut ids = Vec::from_iter(context.package.lints().map(Lint::check_id));
+    ids.retain(|id| scope.contains(id));
+
+    let run_some = async |ids| run(context, admitted, programs, &Scope::Only(ids)).await;
+    reuse.or_run(&ids, programs, run_some).await
+}
 
 /// Runs the lints in `scope` on a submission that was compiled into `programs`, in one job.
 pub async fn run(

@@ -44,6 +44,12 @@ impl Key {
         }
         Self(hasher.finalize())
     }
+
+    /// Returns the key for a value that depends on the same inputs, and on those in `label`.
+    #[must_use]
+    pub fn with(self, label: &str) -> Self {
+        Self::new(self.0, &[label])
+    }
 }
 
 impl ResultCache {
@@ -105,7 +111,12 @@ impl ResultCache {
             }
         }
         // An older entry must not outlive the results that replace it.
-        let _ = fs::remove_file(&path);
+        self.remove(key);
+    }
+
+    /// Removes the value that is stored under `key`, if there is one.
+    pub fn remove(&self, key: Key) {
+        let _ = fs::remove_file(self.path(key));
     }
 
     /// Stores any `value` under `key`. Errors are only logged, since the cache may be read-only.

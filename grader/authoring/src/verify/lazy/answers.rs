@@ -18,7 +18,6 @@ use super::types::Types;
 use crate::verify::function_bodies::Output;
 use moulinette_course::cases::{Case, Status};
 use moulinette_course::checks;
-use moulinette_engine::grade::BuildPhase;
 use moulinette_engine::run::RunError;
 use moulinette_engine::run::trace::STAMP_PREFIX;
 use moulinette_model::ids::CheckKind;
@@ -71,8 +70,7 @@ async fn record(subject: &Subject<'_>) -> Result<Vec<Run>, RunError> {
     let Subject {
         grader, package, ..
     } = subject;
-    let phase = BuildPhase::new(grader, package);
-    let Ok(program) = Program::build(&phase, &subject.reference, &recorders).await? else {
+    let Ok(program) = Program::build(grader, package, &subject.reference, &recorders).await? else {
         return Ok(Vec::new());
     };
 
@@ -85,7 +83,7 @@ async fn record(subject: &Subject<'_>) -> Result<Vec<Run>, RunError> {
     });
 
     let solution: Solution = program.bodies.keys().map(|&index| (index, 0)).collect();
-    let run = |check| program.run(check, &solution, Limit::FULL, &grader.options);
+    let run = |check| program.run(check, &solution, Limit::FULL, grader);
     try_join_all(checks.iter().map(run)).await
 }
 

@@ -11,7 +11,7 @@ use super::program::{Limit, Program, Run};
 use super::solution::{self, Solution};
 use crate::verify::results::score_results;
 use moulinette_compile::programs::Built;
-use moulinette_course::catalog::Package;
+use moulinette_course::catalog::{Package, Precision};
 use moulinette_engine::grade::{BuildPhase, Grader};
 use moulinette_engine::run::checks::record;
 use moulinette_engine::run::{JudgeError, RunError};
@@ -116,7 +116,13 @@ impl<'a> Experiment<'a> {
     /// the results of the failed build.
     pub(super) async fn prepare(subject: &'a Subject<'a>) -> Result<Built<Self>, RunError> {
         let phase = BuildPhase::new(subject.grader, subject.package);
-        let built = Program::build(&phase, &subject.reference, &subject.functions).await?;
+        let built = Program::build(
+            subject.grader,
+            subject.package,
+            &subject.reference,
+            &subject.functions,
+        )
+        .await?;
         let program = match built {
             Ok(program) => program,
             Err(failure) => return Ok(Err(failure)),
@@ -191,8 +197,8 @@ impl<'a> Experiment<'a> {
         solution: &Solution,
         limit: Limit,
     ) -> Result<Run, RunError> {
-        let options = &self.subject.grader.options;
-        let run = match self.program.run(check, solution, limit, options).await {
+        let grader = self.subject.grader;
+        let run = match self.program.run(check, solution, limit, grader).await {
             Ok(run) => run,
             Err(error) => {
                 self.record_fault(error)?;
@@ -227,7 +233,8 @@ impl<'a> Experiment<'a> {
         } = self.subject;
         let sources = self.subject.paste(solution);
 
-        match grader.check(package, sources, scope).await {
+        let reuse = grader.recall(package, &sources, scope, Precision::Verdict);
+        match grader.check_reusing(package, sources, scope, reuse).await {
             Ok(results) => {
                 if !results.is_decided() {
                     self.is_undecided.set(true);

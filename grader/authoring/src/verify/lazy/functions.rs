@@ -16,7 +16,6 @@ use moulinette_course::rust::cfg::Cfg;
 use moulinette_course::rust::item_path::join;
 use moulinette_course::rust::items::{self, Item};
 use moulinette_course::rust::modules::{self, Module};
-use moulinette_course::rust::source_edit::line_at;
 use moulinette_submission::load::Sources;
 use moulinette_submission::sources::words;
 
@@ -26,8 +25,6 @@ pub(super) struct Function {
     /// A name that is unique in the exercise, such as `Stack::len` or `<Id as Display>::fmt`.
     pub(super) name: String,
     pub(super) file: String,
-    /// The line of the function's name, from 1.
-    pub(super) line: usize,
     /// The byte range of the body in the file, braces included.
     pub(super) bytes: Range<usize>,
     /// The body's position, if other bodies can be selected at run time.
@@ -134,7 +131,6 @@ pub(super) fn find(
 
         functions.push(Function {
             file: file.to_owned(),
-            line: line_at(text, definition.start),
             location: Body::new(signature, definition.body.clone(), depth),
             first_answer: bodies.len(),
             bodies,

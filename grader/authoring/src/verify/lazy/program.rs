@@ -4,13 +4,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 use super::bodies::MAX_BODIES;
 use super::functions::Function;
 use super::solution::Solution;
 use crate::verify::metamutant::{self, Change, Metamutant};
 use moulinette_compile::context::Context;
 use moulinette_compile::programs::Built;
-use moulinette_engine::grade::{Build, BuildMode, BuildPhase};
+use moulinette_course::catalog::Package;
+use moulinette_course::rust::essence;
+use moulinette_engine::grade::{Build, BuildMode, BuildPhase, Grader};
+use moulinette_engine::run::result_cache::Key;
 use moulinette_engine::run::trace::Trace;
 use moulinette_engine::run::{RunError, RunOptions};
 use moulinette_model::ids::CheckId;
@@ -28,7 +33,7 @@ const CPU_MARGIN: f64 = 10.0;
 
 /// The CPU time that a check may use, in milliseconds. Lazy bodies often make their caller loop for
 /// ever, and would use up the exercise's own limit again and again.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(super) struct Limit(u64);
 
 impl Limit {
@@ -37,7 +42,7 @@ impl Limit {
 }
 
 /// The result of one check on a lazy solution.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct Run {
     pub(super) verdict: Verdict,
     /// The indices of the student's functions that were called.
@@ -55,16 +60,23 @@ pub(super) struct Program {
     /// The indices of the bodies that the program has, by the index of their function. A function
     /// without such bodies has no entry.
     pub(super) bodies: BTreeMap<usize, Vec<usize>>,
+    /// The code of each of those bodies without its comments, by the number of its version.
+    texts: BTreeMap<usize, String>,
+    /// For each check, a key for its runs on the reference with these traced functions.
+    keys: BTreeMap<CheckId, Key>,
 }
 
 impl Program {
     /// Compiles the bodies of `functions` into the `reference`. If that fails, the inner error has
     /// the results of the failed build.
     pub(super) async fn build(
-        phase: &BuildPhase<'_>,
+        grader: &Grader,
+        package: &Package,
         reference: &Sources,
         functions: &[Function],
     ) -> Result<Built<Self>, RunError> {
+        let phase = BuildPhase::new(grader, package);
+
         // Drop the bodies that do not compile. Repeat, since some errors hide others.
         let mut versions = Metamutant::traced(reference, changes(functions));
         loop {
@@ -81,21 +93,68 @@ impl Program {
         };
 
         let mut bodies: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+        let mut texts = BTreeMap::new();
         for (index, function) in functions.iter().enumerate() {
-            for body in 0..function.bodies.len() {
+            for (body, text) in function.bodies.iter().enumerate() {
                 if versions.has(version(index, body)) {
                     bodies.entry(index).or_default().push(body);
+                    texts.insert(version(index, body), essence::of(text));
                 }
             }
         }
+
+        let traced = Vec::from_iter(bodies.keys().map(|&index| (index, &functions[index].name)));
+        let label = format!("lazy run {} {traced:?}", env!("CARGO_PKG_VERSION"));
+        let mut keys = BTreeMap::new();
+        for check in &package.checks {
+            let scope = Scope::Only(vec![check.id.clone()]);
+            let key = grader.verdict_key(package, reference, &scope);
+            keys.insert(check.id.clone(), key.with(&label));
+        }
+
         Ok(Ok(Self {
             builds: with_each_limit(build),
             bodies,
+            texts,
+            keys,
         }))
     }
 
-    /// Runs a test, a case or a hidden check on `solution`.
+    /// Runs a test, a case or a hidden check on `solution`, unless the result is cached.
     pub(super) async fn run(
+        &self,
+        check: &CheckId,
+        solution: &Solution,
+        limit: Limit,
+        grader: &Grader,
+    ) -> Result<Run, RunError> {
+        let Some(cache) = &grader.cache else {
+            return self.execute(check, solution, limit, &grader.options).await;
+        };
+
+        let mut label = format!("{limit:?}");
+        for (&index, &body) in solution {
+            label += &format!(" {index} {:?}", self.texts.get(&version(index, body)));
+        }
+        let key = self.keys[check].with(&label);
+        if let Some(run) = cache.get_value(key) {
+            return Ok(run);
+        }
+
+        let run = self
+            .execute(check, solution, limit, &grader.options)
+            .await?;
+        // Code that does not compile may belong to another test, or to another body.
+        if run.verdict == Verdict::Inconclusive || run.verdict.lacks_code() {
+            cache.remove(key);
+        } else {
+            cache.insert_value(key, &run);
+        }
+        Ok(run)
+    }
+
+    /// Like [`Self::run`], without the cache.
+    async fn execute(
         &self,
         check: &CheckId,
         solution: &Solution,

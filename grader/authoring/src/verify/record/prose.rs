@@ -9,8 +9,8 @@ use moulinette_course::config::phrases;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::language::Language;
 
-/// The keys of exercise.toml that only statements, reports and warnings use. The digest of the rules
-/// has the parts of `accepted_warnings` and `tests.skip` that matter.
+/// The keys of exercise.toml that only statements, reports and warnings use. Other inputs of a
+/// record have the parts of `accepted_warnings`, `stage` and `tests.skip` that matter.
 const SETTINGS_KEYS: &[&str] = &[
     "accepted_warnings",
     "completion.declarations",
@@ -22,7 +22,7 @@ const SETTINGS_KEYS: &[&str] = &[
     "requirement.hint",
     "requirement.text",
     "requirement.title",
-    "stage.text",
+    "stage",
     "summary",
     "tests.skip",
     "title",

@@ -59,6 +59,14 @@ fn prose_and_unused_crates_keep_a_record() {
         ("templates/ex00/README.md", "", "Typo"),
         (SETTINGS, "hint.en = \"\"\"", "hint.en = \"\"\"Typo"),
         (SETTINGS, "", "# A comment.\n"),
+        ("reference/ex00/src/clock.rs", "/// ", "/// A line.\n/// "),
+        ("templates/ex00/src/lib.rs", "/// ", "/// Typo"),
+        (
+            "exercises/ex00/spec.rs",
+            "#[test]",
+            "// A comment.\n#[test]",
+        ),
+        ("exercises/ex00/judge.rs", "//! ", "//! Typo"),
         (
             SETTINGS,
             "[accepted_warnings]",
@@ -146,6 +154,37 @@ fn an_edit_that_can_change_a_verdict_voids_a_record() {
         ),
     ];
     assert_fit(&course_with_sample(), &edits, false);
+}
+
+#[test]
+fn a_stale_record_vouches_for_the_checks_that_an_edit_does_not_concern() {
+    let course = course_with_sample();
+    let package = read_package(&course);
+    let before = Record::new(&course, &package);
+    let find = |earlier: &Record, path| {
+        let edited = edit(&course, (path, "", "a = 1\n"));
+        Record::new(&edited, &package).find_unchanged(earlier, &edited, &package.exercise.id)
+    };
+
+    for (path, kinds) in [
+        ("exercises/ex00/spec.rs", "[Hidden, Budget]"),
+        ("exercises/ex00/judge/new.rs", "[Spec, Case, Budget]"),
+        ("exercises/ex00/workload.rs", "[Spec, Case, Hidden]"),
+        ("exercises/ex00/driver.rs", "[Spec]"),
+        ("reference/ex00/src/lib.rs", "[]"),
+        ("tests/submissions/ex00/perfect/src/lib.rs", "[]"),
+        ("grader/runner/src/lib.rs", "[]"),
+        (MUTANTS, "[]"),
+    ] {
+        assert_eq!(format!("{:?}", find(&before, path).kinds), kinds, "{path}");
+    }
+
+    let edited_samples = find(&before, EXPECTED).edited_samples;
+    assert_eq!(edited_samples, ["tests/submissions/ex00/perfect"]);
+
+    let mut merged = before.clone();
+    merged.inputs.insert(STAGES.to_owned(), "0".to_owned());
+    assert_eq!(find(&merged, EXPECTED), Unchanged::default());
 }
 
 #[test]

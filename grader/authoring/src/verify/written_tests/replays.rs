@@ -2,13 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use moulinette_engine::run::result_cache::Key;
 use moulinette_engine::run::{RunError, replay};
 use moulinette_model::ids::CheckId;
 use moulinette_model::run_results::{CheckRecord, StoredScript};
 use moulinette_model::verdict::Verdict;
 
-use super::{Failure, Problem, Prover, Subject, Version, test_of};
+use super::{Failure, Problem, Prover, Subject, Version, hidden_key, test_of};
 use crate::verify::results::list_steps;
 
 impl Failure<'_> {
@@ -69,9 +68,8 @@ impl Prover<'_> {
             }
         }
 
-        let results_key = correct.case.cache_key(self.grader, self.package);
-        let label = format!("replays of {replays:?} on {results_key}");
-        let key = Key::new(correct.case.sources.digest(), &[&label]);
+        let label = format!("replays of {replays:?}");
+        let key = hidden_key(self.grader, self.package, correct.case).with(&label);
         let cache = self.grader.cache.as_ref();
         if replays.is_empty() || cache.is_some_and(|cache| cache.get_value(key) == Some(true)) {
             return Ok(Vec::new());
