@@ -27,7 +27,11 @@ pub(crate) fn is_same_text(first: &str, second: &str) -> bool {
 /// Returns whether two names of persons are equal apart from case and typography, as `Ada MARTIN` and
 /// `Ada Martin` are. An empty name equals no name.
 pub(crate) fn is_same_name(first: &str, second: &str) -> bool {
-    !first.is_empty() && is_same_text(&normalize(first), &normalize(second))
+    // A single word in another case may be somebody else's login, or a team.
+    if !first.contains(char::is_whitespace) {
+        return !first.is_empty() && is_same_text(first, second);
+    }
+    is_same_text(&normalize(first), &normalize(second))
 }
 
 /// Removes case, accents and punctuation: `Zoé O'Neil` becomes `zoeoneil`.

@@ -95,6 +95,7 @@ fn folders_match_only_by_exact_and_unique_names() {
             ("id,name\nada,Ada Example", &["Ada Example"], "ada:0"),
             ("id,name\n1,Léa Example", &["léa EXAMPLE"], "1:0"),
             ("id,name\n1,Jo\u{a0}O’Ex", &["Jo O'Ex"], "1:0"),
+            ("id,name\n1,Max", &["max"], "1:?"),
             ("name\nAda Example", &["Ada EXAMPLE"], "Ada_Example:0"),
             ("id,name\n1,Jo Ex\n2,JO EX", &["Jo EX"], "1:? 2:?"),
             ("id,name\nada,Ada Example", &["example_ada"], "ada:?"),

@@ -48,7 +48,7 @@ fn times() -> impl Strategy<Value = Cell> {
 /// Generates a cell of any kind.
 fn any_cells() -> impl Strategy<Value = Cell> {
     prop_oneof![
-        texts(&[" ", "a  b", "<&>", "12/30/2026 6:00 PM", "two\nlines"]),
+        texts(&[" ", "a  b", "<&>", "12/30/2026 6:00 PM", "a\tb"]),
         select(&[0.0, 3.0, 1.5, -2.0, 220_000_000_001.0]).prop_map(Cell::Number),
         any::<bool>().prop_map(Cell::Bool),
         times(),

@@ -16,9 +16,9 @@ pub(super) fn weigh_folder(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Fit
 /// of the roster. Names are compared exactly, in lower case, and *folded*: without case, accents
 /// and punctuation.
 ///
-/// Only `Id` and `Name` are enough for a match. `Rival` means that an identifier differs only in
-/// case. That is too weak for a match, but makes a match with another student doubtful. `Similar` is
-/// weaker still.
+/// Only `Id` and `Name` are enough for a match. `Rival` means that only the case of an identifier
+/// or of a one-word name differs. That is too weak for a match, but makes a match with another student
+/// doubtful. `Similar` is weaker still.
 fn folder_as_person(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Evidence {
     let student = candidate.student;
     let ids = &candidate.identifiers;
@@ -34,7 +34,7 @@ fn folder_as_person(folder: &Forms<'_>, candidate: &Candidate<'_>) -> Evidence {
     if spellings::is_same_name(folder.exact, &student.name) {
         return Evidence::Name;
     }
-    if is_id_but_for_case {
+    if is_id_but_for_case || known_and_equal(&folder.lower, &candidate.lower_name) {
         return Evidence::Rival;
     }
 
