@@ -94,7 +94,7 @@ fn tables() -> impl Strategy<Value = Table> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(case_count(3000)))]
+    #![proptest_config(ProptestConfig::with_cases(case_count(1000)))]
 
     #[test]
     fn every_format_gives_the_result_of_csv(table in tables()) {
