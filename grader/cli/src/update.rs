@@ -315,6 +315,9 @@ pub(super) fn attention(attention: &RemarkList<'_>) -> String {
         {
             text += "\n`rescore` with `--accept KIND:ID` dismisses a remark that you have checked.";
         }
+        if attention.values().any(|it| !it.questions.is_empty()) {
+            text += "\nTo answer the questions in the browser, run `mark` on the same folder.";
+        }
         text
     }
 }

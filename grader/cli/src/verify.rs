@@ -72,9 +72,14 @@ pub(super) fn run(args: &VerifyArgs, common: &Common) -> Result<Exit, CliError> 
 
     let stored_course = super::sample::course_with_samples(common)?;
     let named = args.exercises.ids(&stored_course)?;
-    let selected = selection::exercises(&stored_course, &named, common)?;
-    if args.dry_run && print_unlisted(&stored_course, &selected)? {
-        return Ok(Exit::Done);
+    let mut selected = selection::exercises(&stored_course, &named, common)?;
+    if args.dry_run
+        && let Some(listed) = print_unlisted(&stored_course, &selected)?
+    {
+        if listed.is_empty() {
+            return Ok(Exit::Done);
+        }
+        selected = listed;
     }
 
     // Bring each outdated `tests.lock`, the list of an exercise's tests, up to date.
@@ -160,14 +165,24 @@ fn print_pending(id: &ExerciseId) -> Result<(), CliError> {
     output::print(&format!("{id} would be verified"))
 }
 
-/// Names the `selected` exercises whose `tests.lock` is out of date, and returns whether there are
-/// any. The course cannot then be read without compiling those exercises.
-fn print_unlisted(course: &Course, selected: &[ExerciseId]) -> Result<bool, CliError> {
+/// Names the `selected` exercises whose `tests.lock` is out of date, since they cannot be read without
+/// compiling them. If there are any, returns the other exercises.
+fn print_unlisted(
+    course: &Course,
+    selected: &[ExerciseId],
+) -> Result<Option<Vec<ExerciseId>>, CliError> {
+    let mut others = selected.to_vec();
+    if selected == selection::ALL_EXERCISES {
+        let names = course.entries("exercises");
+        others = names.iter().filter_map(|name| name.parse().ok()).collect();
+    }
+
     let unlisted = listing::stale(course, selected);
     for package in &unlisted {
         print_pending(&package.exercise.id)?;
+        others.retain(|id| *id != package.exercise.id);
     }
-    Ok(!unlisted.is_empty())
+    Ok((!unlisted.is_empty()).then_some(others))
 }
 
 /// Prints the other problems of the `selected` exercises, whose tests could not be listed.

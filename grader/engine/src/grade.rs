@@ -97,13 +97,12 @@ impl Grader {
         let progress = Progress::start(&self.env, &catalog, &submission, request);
         let mut exercises = Vec::new();
         for package in slowest_first(&catalog) {
-            let outcome = submission.exercises.get(&package.exercise.id);
             let run_phases = |sources, mut options: RunOptions, queue| {
                 options.reuse = self.recall(package, &sources, &Scope::All, Precision::Report);
                 let phase = BuildPhase::for_student(self, package, queue);
                 self.run_exercise(phase, sources, &Scope::All, options)
             };
-            let work = self.load_or_run(package, outcome, request, run_phases);
+            let work = self.load_or_run(package, &submission, request, run_phases);
             exercises.push(work.inspect_ok(|graded| progress.finish(graded)));
         }
         let graded = try_join_all(exercises).await?;

@@ -67,6 +67,18 @@ impl Submission {
         self.exercises.is_empty() && has_others
     }
 
+    /// Returns whether the only code that may be the work on `exercise` was left out, because it is
+    /// named like a published solution.
+    pub fn has_set_aside(&self, exercise: &ExerciseId) -> bool {
+        self.notes.iter().any(|note| {
+            let is_about_exercise = note
+                .args
+                .get("id")
+                .is_some_and(|id| id.text == exercise.as_str());
+            note.id.as_deref() == Some("note-set-aside") && is_about_exercise
+        })
+    }
+
     /// Adds a note if the upload has any of the `unpublished` exercises, which a handout cannot
     /// grade.
     pub fn note_unpublished(&mut self, unpublished: &[ExerciseId]) {

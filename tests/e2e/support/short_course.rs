@@ -59,8 +59,8 @@ const BUDGET_LIMITS: &str = "
 /// a fresh virtual machine can take 0.3 s to fault in 128 MiB.
 const LIMITS: &str = "[limits]\ncpu_ms = 500\nmemory_mib = 64\noutput_kib = 64\ndisk_mib = 4\nthreads = 8\ncompile_cpu_ms = 4000\n";
 
-/// Writes the course to a temporary directory.
-pub fn create(budgets: bool) -> TempDir {
+/// Writes a course with only the unchanged ex00 to a temporary directory.
+pub fn copy_ex00() -> TempDir {
     let course = scratch();
     fs::create_dir_all(course.path().join("templates/fr")).expect("a folder can be made");
     for file in ["Cargo.toml", "Cargo.lock", "templates/fr/ex00.toml"] {
@@ -78,6 +78,13 @@ pub fn create(budgets: bool) -> TempDir {
     super::copy_rubric("course.toml", &course.path().join("rubrics"));
     let concepts = "rubrics/concepts.toml";
     fs::copy(repository().join(concepts), course.path().join(concepts)).expect("it can be copied");
+    super::copy_rubric("ex00.toml", &course.path().join("rubrics"));
+    course
+}
+
+/// Writes the course to a temporary directory.
+pub fn create(budgets: bool) -> TempDir {
+    let course = copy_ex00();
     fs::write(course.path().join("rubrics/ex00.toml"), rubric(budgets)).expect("written");
     let exercise = course.path().join("exercises/ex00");
     rewrite(&exercise.join("exercise.toml"), |text| {

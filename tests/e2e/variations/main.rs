@@ -25,6 +25,7 @@ mod races; // controlled thread schedules
 mod replay;
 mod rescore;
 mod retries;
+mod reuse; // an edit of the course repeats only the checks that it concerns
 mod samples; // every sample submission gets its expected verdicts
 mod scheduling; // job slots, deadlines, logging, many submissions
 mod schema; // a reader of JSON Schemas, for the tests of cards

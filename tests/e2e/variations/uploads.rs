@@ -4,7 +4,9 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use crate::support::{Outcome, Sample, command, copy, finish, repository, scratch};
+use crate::support::{
+    Outcome, Sample, Site, assert_contains, command, copy, finish, repository, scratch,
+};
 
 fn run(directory: &Path, arguments: &str) -> Outcome {
     let mut command = command();
@@ -13,6 +15,23 @@ fn run(directory: &Path, arguments: &str) -> Outcome {
         .env("COLUMNS", "80")
         .args(arguments.split(' '));
     finish(command)
+}
+
+#[test]
+fn work_in_a_folder_named_solution_gets_no_final_0() {
+    let site = Site::new();
+    copy(&repository().join("templates/ex00"), &site.path("up/ex00"));
+    copy(
+        &repository().join("reference/ex00"),
+        &site.path("up/solution/ex00"),
+    );
+
+    let card = site.run("grade up ex00 --format json").expect(70).json();
+    assert!(card["mark"].is_null(), "{card}");
+    assert_contains(
+        &card["exercises"].to_string(),
+        "named like a published solution",
+    );
 }
 
 #[test]

@@ -17,7 +17,7 @@ name = "merge-adds-counters-{note}"
 mistake = "Merging adds the counters."
 file = "src/clock.rs"
 find = "Some(mine) => *mine = theirs.max(*mine),"
-replace = "/* {note} */ Some(mine) => *mine = mine.saturating_add(theirs.get()),"
+replace = "Some(mine) => {{ let _ = \"{note}\"; *mine = mine.saturating_add(theirs.get()) }}"
 caught_by = ["hidden/merge_takes_the_maximum_then_ticks"]
 "#
     )

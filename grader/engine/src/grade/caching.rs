@@ -9,9 +9,10 @@ use crate::run::{FirstHang, RunError, RunOptions};
 use moulinette_compile::programs::list_placeholders;
 use moulinette_course::catalog::Package;
 use moulinette_host::scheduler::Queue;
+use moulinette_model::locale::msg;
 use moulinette_model::run_results::RunResults;
 use moulinette_model::skipped_budgets;
-use moulinette_submission::load::{LoadOutcome, Sources};
+use moulinette_submission::load::{LoadOutcome, Sources, Submission};
 
 /// The results of an exercise, and whether they were reused.
 struct Obtained {
@@ -26,19 +27,27 @@ impl Grader {
     ///
     /// If the request is cancelled or reaches its deadline first, the results are `Unfinished` and
     /// are not cached.
-    ///
-    /// `outcome` is the result of loading the exercise's files, and is `None` if the exercise was
-    /// not submitted.
     pub(super) async fn load_or_run<'a, F: Future<Output = Result<RunResults, RunError>>>(
         &self,
         package: &'a Package,
-        outcome: Option<&LoadOutcome>,
+        submission: &Submission,
         request: &Request,
         phases: impl FnOnce(Sources, RunOptions, Queue) -> F,
     ) -> Result<Graded<'a>, RunError> {
         // The exercise's jobs go through this queue, which measures their time for `Graded::timed`.
         let queue = self.env.scheduler.queue();
-        let sources = match outcome {
+        // A class asks its instructor whether such code is the work. Here, nobody can be asked.
+        let id = &package.exercise.id;
+        if request.loaded.is_none() && submission.has_set_aside(id) {
+            let reason = msg!("reason-set-aside");
+            return Ok(Graded::timed(
+                package,
+                RunResults::Unfinished { reason },
+                &queue,
+            ));
+        }
+
+        let sources = match submission.exercises.get(id) {
             Some(LoadOutcome::Received(sources)) => sources,
             Some(LoadOutcome::Malformed(findings)) => {
                 let findings = findings.clone();

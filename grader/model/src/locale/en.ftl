@@ -1035,6 +1035,7 @@ upload-grader-failed = The grader failed, which is not your fault. It will try a
 upload-without-group = You are in no group, or in several, so Moodle does not say whose work this is. Ask your teacher to put you in one group, then upload your work again.
 reason-teachers-grade = A teacher entered this grade in Moodle.
 reason-withheld = only hidden checks carry points, and their results are withheld
+reason-set-aside = the work may be in a folder that is named like a published solution; move it to the exercise's own folder, or remove that folder
 reason-deadline = the time limit for grading was reached; raise `--deadline` or grade fewer exercises
 reason-deadline-after-test = the time limit for grading was reached, and the code hangs: `{ $check }` did not finish; mend the endless loop or deadlock, or raise `--deadline`
 reason-deadline-after-call = the time limit for grading was reached, and the code hangs: `{ $call }` did not return in `{ $check }`; mend the endless loop or deadlock, or raise `--deadline`

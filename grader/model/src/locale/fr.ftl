@@ -1120,6 +1120,7 @@ upload-grader-failed = La moulinette a échoué, et ce n'est pas de votre faute.
 upload-without-group = Vous n'êtes dans aucun groupe, ou dans plusieurs : Moodle ne dit donc pas à qui est ce travail. Demandez à votre enseignant de vous placer dans un seul groupe, puis déposez à nouveau votre travail.
 reason-teachers-grade = Un enseignant a saisi cette note dans Moodle.
 reason-withheld = seules les vérifications cachées rapportent des points, et leurs résultats sont masqués
+reason-set-aside = le travail est peut-être dans un dossier nommé comme un corrigé publié ; déplacez-le dans le dossier de l'exercice, ou retirez ce dossier
 reason-deadline = le temps imparti à la notation est écoulé ; augmentez `--deadline` ou notez moins d'exercices
 reason-deadline-after-test = le temps imparti à la notation est écoulé, et le code se bloque : `{ $check }` ne s'est pas terminé ; supprimez la boucle infinie ou l'interblocage, ou augmentez `--deadline`
 reason-deadline-after-call = le temps imparti à la notation est écoulé, et le code se bloque : `{ $call }` n'a pas rendu la main dans `{ $check }` ; supprimez la boucle infinie ou l'interblocage, ou augmentez `--deadline`

@@ -208,8 +208,6 @@ pub(super) fn read_modules(sources: &Sources, roots: &[&str]) -> Vec<Module> {
 /// A function with a body.
 struct Definition<'s> {
     name: String,
-    /// The offset in the file of the keyword `fn`.
-    start: usize,
     /// The byte range of the body in the file.
     body: Range<usize>,
     /// The signature, unless it has a syntax error.
@@ -277,7 +275,6 @@ impl<'s> Scope<'s> {
                     inner.offset += body.start + 1;
                     found.push(Definition {
                         name: inner.owner.clone(),
-                        start: self.offset + item.keyword_start,
                         body: self.offset + body.start..self.offset + body.end,
                         signature: item.parse(text).map(|function: ItemFn| function.sig),
                         code: squeeze(&text[item.keyword_start..body.end]),
