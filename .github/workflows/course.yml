@@ -19,7 +19,7 @@ env:
   RUST_RELEASE: "1.95.0"
 
 jobs:
-  # Checks the rubrics, and finds out whether an exercise needs verification.
+  # Checks the rubrics, and finds the shards that have an exercise to verify.
   plan:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
@@ -61,7 +61,7 @@ jobs:
 
       # If the storage quota is used up, each shard builds the program itself.
       - uses: actions/upload-artifact@v6
-        if: steps.plan.outputs.plan == 'shards'
+        if: steps.plan.outputs.plan != '[]'
         continue-on-error: true
         with:
           name: program
@@ -72,13 +72,13 @@ jobs:
   # A change of the judge makes every record stale, and one job would then run for hours.
   shard:
     needs: plan
-    if: needs.plan.outputs.plan == 'shards'
+    if: needs.plan.outputs.plan != '[]'
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
-        shard: [1, 2, 3, 4, 5, 6]
+        shard: ${{ fromJSON(needs.plan.outputs.plan) }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -90,6 +90,15 @@ jobs:
           name: program
           path: target/program
 
+      # The kits, and the results of the checks that a later push leaves unchanged.
+      - uses: actions/cache/restore@v5
+        id: results
+        continue-on-error: true
+        with:
+          path: target/course-ci/cache
+          key: results-${{ matrix.shard }}-${{ github.sha }}
+          restore-keys: results-${{ matrix.shard }}-
+
       - name: Enable namespaces for the sandbox
         if: runner.environment == 'github-hosted'
         run: |
@@ -97,9 +106,14 @@ jobs:
             echo "Continuing without namespaces."
 
       - name: Verify
-        run: |
-          bash .ci/verify-course --allow-host-loopback \
-            --shard "${{ matrix.shard }}/${{ strategy.job-total }}"
+        run: bash .ci/verify-course --allow-host-loopback --shard "${{ matrix.shard }}/6"
+
+      - uses: actions/cache/save@v5
+        if: steps.results.outputs.cache-hit != 'true' && github.event_name != 'pull_request'
+        continue-on-error: true
+        with:
+          path: target/course-ci/cache
+          key: results-${{ matrix.shard }}-${{ github.sha }}
 
   # The status check to require. A skipped job counts as passed, so this job always runs.
   verify:
@@ -109,5 +123,5 @@ jobs:
     timeout-minutes: 5
     steps:
       - run: |
-          test "${{ needs.plan.outputs.plan }}" = 'done' ||
+          test "${{ needs.plan.outputs.plan }}" = '[]' ||
             test "${{ needs.shard.result }}" = success

@@ -34,7 +34,7 @@ echo "moulinette: $PWD/grader/cli/../../POLICY.md $READS" >target/course-ci/debu
 const RUSTC: &str = "#!/bin/sh\necho rustc 1.95.0 $COMMIT\n";
 
 /// Stands in for `.ci/verify-course`.
-const VERIFY: &str = "echo \"ex00 $OUTCOME\"; exit ${STATUS-0}\n";
+const VERIFY: &str = "printf '%s would be verified\\n' ${STALE-}; exit ${STATUS-0}\n";
 
 /// A checkout with the real script, and with stand-ins for all that the script starts.
 struct Checkout(TempDir);
@@ -173,15 +173,13 @@ fn a_program_with_an_unknown_input_is_not_cached() {
 #[test]
 fn shards_start_only_for_an_exercise_that_needs_verification() {
     let checkout = Checkout::new();
-    let plan = |outcome| {
-        checkout
-            .run("plan", &[("OUTCOME", outcome)])
-            .expect(0)
-            .stdout
-    };
+    for number in 0..10 {
+        checkout.append(&format!("exercises/ex0{number}/exercise.toml"), "");
+    }
+    let plan = |stale| checkout.run("plan", &[("STALE", stale)]).expect(0).stdout;
 
-    assert_eq!(plan("skipped"), "done\n");
-    assert_eq!(plan("would be verified"), "shards\n");
+    assert_eq!(plan(""), "[]\n");
+    assert_eq!(plan("ex03 ex06 ex09"), "[1,4]\n");
     assert_eq!(
         checkout.run("plan", &[("STATUS", "3")]).expect(3).stdout,
         ""

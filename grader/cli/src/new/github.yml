@@ -27,6 +27,15 @@ jobs:
         with:
           persist-credentials: false
 
+      # The kits, and the results of the checks that a later push leaves unchanged.
+      - uses: actions/cache/restore@v5
+        id: results
+        continue-on-error: true
+        with:
+          path: target/course-ci/cache
+          key: results-${{ github.sha }}
+          restore-keys: results-
+
       - name: Enable namespaces for the sandbox
         if: runner.environment == 'github-hosted'
         run: |
@@ -35,3 +44,10 @@ jobs:
 
       - name: Verify
         run: bash .ci/verify-course --allow-host-loopback
+
+      - uses: actions/cache/save@v5
+        if: steps.results.outputs.cache-hit != 'true' && github.event_name != 'pull_request'
+        continue-on-error: true
+        with:
+          path: target/course-ci/cache
+          key: results-${{ github.sha }}

@@ -49,9 +49,12 @@ elif ! program=$(command -v moulinette); then
 fi
 
 case ${GITHUB_EVENT_NAME:-${CI_PIPELINE_SOURCE-}} in
-  workflow_dispatch | web | api | schedule) ;;
+  workflow_dispatch | web | api | schedule) set -- --no-cache "$@" ;;
   *) set -- --changed "$@" ;;
 esac
 
 "$program" rubric check --course .
 "$program" verify --course . "$@"
+
+# A workflow may keep the cache, which would grow with each edit of an exercise.
+[[ ! -d $MOULINETTE_CACHE/kit ]] || "$program" kit prune --course .
