@@ -75,6 +75,17 @@ class Everyday(decide.DecisionTest):
         self.assertEqual(self.apply(), expected)
         self.assertFalse((self.folder / "answers.json").exists())
 
+    def test_an_answer_that_another_tab_has_overtaken_shows_its_true_mark(self):
+        url = self.serve().url
+        stale = self.open(url)
+        self.open(url)
+        self.question("undated", "bob").locator("button:has(strong)").last.click()
+        expect(self.decisions("bob")).to_have_count(1)
+
+        self.page = stale
+        self.question("undated", "bob").locator("button:has(strong)").first.dispatch_event("click")
+        self.assertRegex(self.read_preview()[0], "^Bob Example .* → 16")
+
     def test_a_list_that_has_changed_is_shown_again(self):
         page = self.open(self.serve().url)
         self.fill_in("ada", "points", value="1", reason="Example")

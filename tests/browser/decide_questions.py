@@ -119,6 +119,8 @@ class Repositories(Questions, decide.DecisionTest):
 
         # The branch's commit has only its own date, too.
         question.locator("button:has(strong)").last.click()
+        self.assertRegex(self.read_preview()[0], "→ held, no mark")
+        self.save()
         self.question("unverified", "bob").locator("button:has(strong)").first.click()
         self.wait_until_saved()
         self.apply()

@@ -53,7 +53,7 @@ pub(crate) enum Command {
     /// Show the statement of an exercise, or the rules for submissions
     #[command(mut_arg("positional", |arg| arg.help("The exercises, by ID, number or title")))]
     Show(catalog::ShowArgs),
-    /// Read, comment on and mark the code of a graded class in a browser
+    /// Settle a class's open questions and mark its code in a browser
     Mark(mark::MarkArgs),
     /// Preview or apply edits of rubrics, adjustments or a synced course
     Rescore(rescore::RescoreArgs),

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::roster;
 use moulinette_cohort::decisions::marking::{Marking, Stage};
-use moulinette_cohort::{CohortError, RemarkKind};
+use moulinette_cohort::{CohortError, RemarkKind, Status};
 use moulinette_model::locale::tr;
 
 /// Returns the numbers of uploads and of unmarked uploads, and the students who need a decision.
@@ -26,8 +26,15 @@ pub(crate) fn summarize(marking: &Marking, hides_names: bool) -> Result<Value, C
         }
 
         let reasons = reasons_by_key.entry(key).or_default();
+        let is_settled = match outcome.status {
+            Status::Excused => true,
+            Status::Provisional => false,
+            _ => outcome.marks.overall.is_some(),
+        };
         for &concern in &outcome.concerns {
-            if let Some(reason) = describe(concern) {
+            // A final mark outlasts every remark but one: a decision may still wait to be applied.
+            let calls_for_decision = !is_settled || concern == RemarkKind::Decision;
+            if calls_for_decision && let Some(reason) = describe(concern) {
                 reasons.insert(reason);
             }
         }

@@ -83,6 +83,7 @@ struct Line {
     /// The reason why the student has no final mark.
     reason: String,
     due: Option<String>,
+    days_late: u32,
     attempts: Vec<ShownAttempt>,
     /// The number of the attempt that counts.
     counted: Option<usize>,
@@ -240,6 +241,7 @@ impl Update {
             automatic_part: row.automatic_part,
             reason: describe_cause(&row.reason),
             due: show_time(scorer, due),
+            days_late: row.days_late,
             attempts: attempts.map(|it| describe_attempt(scorer, it)).collect(),
             counted: row.attempt,
             version: match row.attempt {

@@ -43,7 +43,8 @@ function showList(prospect, notice) {
   const parts = [
     notice && h("p.problem", { role: "alert" }, notice),
     ...warnings.map((text) => h("div.problem", {}, h("strong", {}, tr("decide-check-first")), h("pre", {}, withCode(text)))),
-    rows.length > 0 ? h("ul.rows", {}, rows) : h("p", {}, tr("decide-no-moves")),
+    h("p", {}, rows.length > 0 ? tr("decide-moves", { count: rows.length }) : tr("decide-no-moves")),
+    rows.length > 0 && h("ul.rows", {}, rows),
     changes.length > 0 && h("details", {}, h("summary", {}, tr("decide-changes", { count: changes.length })), h("pre", {}, changes.join("\n"))),
     h("p.faint", {}, tr("decide-about-applying")),
   ];

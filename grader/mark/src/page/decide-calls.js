@@ -24,7 +24,7 @@ import { load, store } from "./storage.js";
  *   first_seen: string | null }} Attempt
  * @typedef {{ id: string, name: string, team: string | null, unmatched_upload: string | null,
  *   standing: Standing, automatic_part: number | null, reason: string, due: string | null,
- *   attempts: Attempt[], counted: number | null, version: string, work: string, pin: Decision | null,
+ *   days_late: number, attempts: Attempt[], counted: number | null, version: string, work: string, pin: Decision | null,
  *   report: string | null, questions: Question[], accepted: Record<string, object[]> }} Student
  * @typedef {{ id: string, name: string, before: Standing | null, after: Standing | null }} Move
  * @typedef {{ digest: string, is_pending: boolean, moves: Move[], warnings: string[], changes: string[],
@@ -123,6 +123,25 @@ function show({ prospect, keys }) {
   if (!prospect || JSON.stringify(prospect) === JSON.stringify(shown.prospect)) return;
   Object.assign(shown, { prospect, keys });
   emit("prospect");
+}
+
+/**
+ * Returns the class as `proposal` would leave it, or null if the server does not say. The page takes
+ * no other decision meanwhile.
+ *
+ * @param {Proposal} proposal
+ * @returns {Promise<Prospect | null>}
+ */
+export async function foresee(proposal) {
+  setSaving(true);
+  try {
+    return (await decide({ preview: proposal })).prospect;
+  } catch {
+    // Saving reports a refusal, and waits for a server that is away.
+    return null;
+  } finally {
+    setSaving(false);
+  }
 }
 
 /**

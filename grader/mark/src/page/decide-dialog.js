@@ -102,6 +102,9 @@ function forgetPreview() {
   }
 
   field("time").required = kind === "time" || !field("days").value;
+  // Work cannot have come in the future. Swedish writes a time as ISO 8601 does, with a space for the `T`.
+  const now = new Date().toLocaleString("sv-SE", { timeZone: zone, dateStyle: "short", timeStyle: "short" });
+  field("time").max = kind === "time" ? now.replace(" ", "T") : "";
   part("value-label").textContent = tr(kind === "mark" ? "decide-field-mark" : "marking-points-to-add", { scale });
   part("time-label").textContent = tr(kind === "time" ? "decide-field-time" : "decide-field-due", { zone });
 
@@ -193,8 +196,9 @@ function listEffects(prospect, students) {
     if (old === changed && exercises.length === 0 && !students.some(({ id }) => id === after.id)) return [];
 
     const due = after.due && after.due !== before?.due ? [tr("decide-due", { date: after.due })] : [];
+    const lateness = after.days_late > 0 && after.days_late !== before?.days_late ? [tr("decide-days-late", { count: after.days_late })] : [];
     const causes = after.questions.flatMap((question) => question.causes);
-    return [renderMove(after.name, old, changed, [...exercises, ...due, ...causes])];
+    return [renderMove(after.name, old, changed, [...exercises, ...due, ...lateness, ...causes])];
   });
 }
 

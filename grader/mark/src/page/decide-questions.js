@@ -1,7 +1,7 @@
 // Shows the open questions, each with its evidence and a button for each answer.
 
 import { callNow } from "./api.js";
-import { listSeen, part, save, shown } from "./decide-calls.js";
+import { foresee, listSeen, part, save, shown } from "./decide-calls.js";
 import { confirm, openForm } from "./decide-dialog.js";
 import { linkToCode } from "./decide-students.js";
 import { renderChange } from "./diff.js";
@@ -32,7 +32,26 @@ function propose(answers) {
 }
 
 /**
- * Returns the button that gives `answer`. An answer whose mark is not known has a preview first.
+ * Returns whether `answer` leads from `before` to the mark on its button, or only to questions that
+ * the page already shows.
+ *
+ * @param {Answer} answer
+ * @param {Student} before
+ * @param {Student} after
+ * @returns {boolean}
+ */
+function givesItsMark(answer, before, after) {
+  const { standing, questions } = after;
+  const mark = standing.counts_as_zero ? 0 : (after.automatic_part ?? standing.mark);
+  if (mark !== null) return mark === answer.mark;
+
+  const isShown = (/** @type {Question} */ question) => before.questions.some(({ group }) => group === question.group);
+  return questions.length > 0 && questions.length < before.questions.length && questions.every(isShown);
+}
+
+/**
+ * Returns the button that gives `answer`. The instructor sees a preview first, unless the result is
+ * the mark on the button. The answer may raise another question, or another tab may have answered.
  *
  * @param {Student} student
  * @param {Answer} answer
@@ -42,11 +61,16 @@ function renderAnswer(student, answer) {
   const { label, mark } = answer;
 
   /** @param {MouseEvent} event */
-  const onclick = (event) => {
+  const onclick = async (event) => {
     // The second half of a double click would answer the question that has moved up.
     if (event.detail > 1) return;
-    if (mark === null) return confirm(label.replaceAll("`", ""), [student], propose([answer]));
-    save({ ...propose([answer]), seen: listSeen([student]) });
+    const askFirst = () => confirm(label.replaceAll("`", ""), [student], propose([answer]));
+    if (mark === null) return askFirst();
+
+    const proposal = { ...propose([answer]), seen: listSeen([student]) };
+    const after = (await foresee(proposal))?.students.find(({ id }) => id === student.id);
+    if (after && !givesItsMark(answer, student, after)) return askFirst();
+    save(proposal);
   };
   return h("button", { onclick }, withCode(label), mark === null ? "…" : [" ", h("strong", {}, formatNumber(mark))]);
 }

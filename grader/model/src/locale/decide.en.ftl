@@ -28,7 +28,7 @@ answer-mistake = If this is a mistake, mend its cause, or set the mark.
 
 ## Remarks without the remedy that a button has
 
-cause-absent = the class has no upload; an absentee gets 0 unasked only from a download or a collection after the late period
+cause-absent = no work has been found, but the last download or collection may date from a time when work could still come
 cause-awaiting = hand marks are missing
 cause-dropped-work = { $problem }
 cause-earlier-attempt = a download has the earlier attempt { $earlier } in place of attempt { $counted }: the download is old, or the student went back
@@ -86,6 +86,11 @@ decide-questions =
 decide-no-questions = No open question
 decide-for-all = For all { $count }:
 decide-due = Due on { $date }
+decide-days-late =
+    { $count ->
+        [one] { $count } day late
+       *[other] { $count } days late
+    }
 decide-attempt = Attempt { $number }:
 decide-counted-attempt = Attempt { $number }, which counts so far:
 decide-dated = dated { $date }
@@ -135,7 +140,7 @@ decide-has-points =
         [one] { $sign }{ $count } point
        *[other] { $sign }{ $count } points
     }
-decide-has-accepted = Accepted as it is: { $kind }
+decide-has-accepted = The mark stands despite the remark “{ $kind }”
 
 ## The dialog of a decision
 
@@ -175,8 +180,8 @@ decide-apply-title = Apply these marks
 decide-check-first = Check this first
 decide-changes =
     { $count ->
-        [one] { $count } setting differs
-       *[other] { $count } settings differ
+        [one] { $count } change since the reports were written
+       *[other] { $count } changes since the reports were written
     }
 decide-about-applying = This writes the grades and the reports. The page itself sends nothing to an LMS.
 decide-apply = Apply

@@ -28,7 +28,7 @@ answer-mistake = S'il s'agit d'une erreur, corrigez-en la cause, ou fixez la not
 
 ## Remarks without the remedy that a button has
 
-cause-absent = la classe n'a aucun dépôt ; un absent ne reçoit 0 d'office qu'après un téléchargement ou une collecte postérieurs à la période de retard
+cause-absent = aucun travail n'a été trouvé, mais le dernier téléchargement ou la dernière collecte date peut-être d'un moment où il pouvait encore arriver
 cause-awaiting = la notation manuelle est incomplète
 cause-dropped-work = { $problem }
 cause-earlier-attempt = un téléchargement contient l'ancienne tentative { $earlier } à la place de la tentative { $counted } : il est ancien, ou l'étudiant est revenu en arrière
@@ -86,6 +86,11 @@ decide-questions =
 decide-no-questions = Aucune question ouverte
 decide-for-all = Pour les { $count } :
 decide-due = À rendre le { $date }
+decide-days-late =
+    { $count ->
+        [one] { $count } jour de retard
+       *[other] { $count } jours de retard
+    }
 decide-attempt = Tentative { $number } :
 decide-counted-attempt = Tentative { $number }, qui compte pour l'instant :
 decide-dated = datée du { $date }
@@ -135,7 +140,7 @@ decide-has-points =
         [one] { $sign }{ $count } point
        *[other] { $sign }{ $count } points
     }
-decide-has-accepted = Accepté tel quel : { $kind }
+decide-has-accepted = La note est maintenue malgré la remarque « { $kind } »
 
 ## The dialog of a decision
 
@@ -175,8 +180,8 @@ decide-apply-title = Appliquer ces notes
 decide-check-first = À vérifier d'abord
 decide-changes =
     { $count ->
-        [one] { $count } réglage diffère
-       *[other] { $count } réglages diffèrent
+        [one] { $count } changement depuis l'écriture des rapports
+       *[other] { $count } changements depuis l'écriture des rapports
     }
 decide-about-applying = Cela écrit les notes et les rapports. Rien n'est envoyé à la plateforme par cette page.
 decide-apply = Appliquer
