@@ -11,7 +11,9 @@ use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
 use super::failures::{self, Failure};
 use super::markup::prose;
 use super::next_step::{self, NextStep};
-use super::{Heading, Options, completion, escape, gates, overall, typography, view};
+use super::{
+    GENERATOR_TAG, Heading, Options, completion, escape, gates, overall, typography, view,
+};
 
 pub(crate) mod failure;
 mod lanes;
@@ -62,6 +64,7 @@ pub(crate) fn render(card: &Scorecard, options: &Options) -> String {
         html lang=(locale::current().code()) {
             head {
                 meta charset="utf-8";
+                (PreEscaped(GENERATOR_TAG))
                 meta http-equiv="Content-Security-Policy" content=(policy);
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 title { (headline) }

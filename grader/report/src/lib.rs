@@ -72,6 +72,9 @@ pub use next_step::find_shown_check;
 pub use page::clip;
 pub use view::{count, id_and_title};
 
+/// The tag by which a report in HTML can be recognized among a student's files.
+pub const GENERATOR_TAG: &str = r#"<meta name="generator" content="moulinette">"#;
+
 /// The output format of a report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 pub enum Format {

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::uploads::work::{self, NO_UPLOAD};
 use crate::{Class, CohortError};
 use moulinette_model::ids::ExerciseId;
+use moulinette_report::GENERATOR_TAG;
 use moulinette_submission::load::{self, FileSet, LoadOutcome, Submission};
 
 /// The contents of text files, by path.
@@ -200,11 +201,21 @@ impl Files {
         let mut lines = BTreeSet::from_iter(self.digests.values().map(String::as_str));
         for (path, text) in &self.texts {
             let is_manifest = path.ends_with("Cargo.toml");
-            if !self.graded.contains(path) && !is_manifest && !load::is_leftover(path) {
+            let is_written = !is_manifest && !load::is_leftover(path) && !self.is_handed_out(path);
+            if is_written && !self.graded.contains(path) {
                 lines.extend(text.lines().map(str::trim).filter(|line| !line.is_empty()));
             }
         }
         lines
+    }
+
+    /// Returns whether the text at `path` is the statement, or a returned report in either format.
+    fn is_handed_out(&self, path: &str) -> bool {
+        let page = match path.strip_suffix(".md") {
+            Some(stem) => self.texts.get(&format!("{stem}.html")),
+            None => self.texts.get(path),
+        };
+        path == "STATEMENT.md" || page.is_some_and(|text| text.contains(GENERATOR_TAG))
     }
 
     /// Returns whether `other` has the same texts, and no other digest is known for any file.

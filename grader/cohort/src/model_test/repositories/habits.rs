@@ -163,8 +163,13 @@ impl Student {
 
     /// Commits `text` as the written answer beside the code.
     pub fn answer(&self, text: &str) {
+        self.add_beside_code("ANSWERS.md", text);
+    }
+
+    /// Commits `text` as the file at `path`, which starts in the exercise's folder.
+    pub fn add_beside_code(&self, path: &str, text: &str) {
         let folder = Path::new(FILES[0]).ancestors().nth(2).unwrap();
-        self.write(folder.join("ANSWERS.md"), text);
+        self.write(folder.join(path), text);
         self.commit("");
     }
 

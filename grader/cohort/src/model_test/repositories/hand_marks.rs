@@ -98,6 +98,39 @@ fn a_late_written_answer_is_a_question_if_it_may_earn_more() {
 }
 
 #[test]
+fn a_corrected_statement_and_a_merged_report_are_no_written_answer() {
+    let mut class = marked_class();
+    let (mut ada, roster) = ada(&class);
+    push(&mut ada, 100, -100);
+    collect(&mut class, collection(&roster, 0));
+    ada.set_clock(100);
+    ada.add_beside_code("STATEMENT.md", "An erratum.\n");
+    ada.add_beside_code("week-1.md", "# Mark 85\n");
+    ada.add_beside_code("week-1.html", moulinette_report::GENERATOR_TAG);
+    ada.push();
+    collect(&mut class, collection(&roster, DAY));
+
+    give(&class, 0.0);
+    assert_eq!(mark(&class), "graded 50.00");
+}
+
+#[test]
+fn a_collection_within_the_tolerance_leaves_a_commit_its_date() {
+    let mut class = Directory::new();
+    let (mut ada, roster) = ada(&class);
+    push(&mut ada, 100, -1);
+
+    collect(&mut class, collection(&roster, 5));
+
+    let student = &Class::open(&class.fixture.path("class"))
+        .unwrap()
+        .state
+        .students[0];
+
+    assert_eq!(student.attempts[0].submitted_at, Some(super::at(-1)));
+}
+
+#[test]
 fn only_a_branch_that_adds_to_the_written_answer_is_a_question() {
     let long = "Because a map has no order.\nSo the keys are sorted.\n";
     for (on_branch, on_main, expected) in [

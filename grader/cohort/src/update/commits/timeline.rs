@@ -129,7 +129,8 @@ impl Push<'_> {
         };
 
         let latest = deadline.find_latest_push(self.found_at);
-        let time = claimed.min(latest);
+        let is_on_later_day = deadline.count_days(claimed) > deadline.count_days(latest);
+        let time = if is_on_later_day { latest } else { claimed };
         self.lacked_at.map_or(time, |earliest| time.max(earliest))
     }
 }
