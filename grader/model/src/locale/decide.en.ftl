@@ -24,7 +24,7 @@ answer-upload = `{ $name }` is their work
 answer-not-theirs = It is not their work
 answer-nobody = It is the work of nobody in the class
 answer-unread = If there is other work, grade a download that has it, or set the mark.
-answer-mistake = If this is a mistake, mend its cause, or set the mark.
+answer-mistake = If this is a mistake, fix its cause, or set the mark.
 
 ## Remarks without the remedy that a button has
 

@@ -68,7 +68,7 @@ deciding-no-file = la classe n'a pas ce fichier ; un étudiant dont la note est 
 
 decide-page = Décisions
 decide-link-with-names = Décisions (avec les noms)
-decide-link-marking = Correction
+decide-link-marking = Notation
 decide-link-class = Page de la classe
 decide-link-term = Relevé de notes
 decide-link-code = Code
@@ -167,7 +167,7 @@ decide-keep-tab = Gardez cet onglet ouvert : il réessaie. Si le serveur s'est a
 ## Applying
 
 decide-current = Les notes et les rapports sont à jour.
-decide-pending = Les rapports sont antérieurs aux dernières décisions, corrections ou modifications du barème.
+decide-pending = Les rapports sont antérieurs aux dernières décisions, notes manuelles ou modifications du barème.
 decide-moves =
     { $count ->
         [one] { $count } note changerait.
