@@ -5,14 +5,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use super::archive::strip_archive_extension;
 use super::locate::{self, Folder, Layout};
 use super::sources::note;
 use moulinette_model::exercise::Exercise;
 use moulinette_model::ids::ExerciseId;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
-use moulinette_model::verdict::Finding;
+use moulinette_model::verdict::{Finding, MISPLACED_ENTRY, UNPLACED_FILE};
 
+mod closed_archives;
 mod digest;
 mod gaps;
 mod misplaced;
@@ -26,6 +28,7 @@ mod versions;
 
 pub use super::locate::{LoadError, Origin, find_students, is_about_ungraded_work, is_rust_file};
 pub use super::sources::Sources;
+pub use closed_archives::is_about_closed_work;
 pub use digest::is_leftover;
 pub use misplaced::is_untouched_starter;
 pub use other_files::{FileSet, OtherFiles};
@@ -67,16 +70,33 @@ impl Submission {
         self.exercises.is_empty() && has_others
     }
 
-    /// Returns whether the only code that may be the work on `exercise` was left out, because it is
-    /// named like a published solution.
-    pub fn has_set_aside(&self, exercise: &ExerciseId) -> bool {
-        self.notes.iter().any(|note| {
-            let is_about_exercise = note
-                .args
-                .get("id")
-                .is_some_and(|id| id.text == exercise.as_str());
+    /// Returns the note on the only code that may be the work on `exercise`, if that code was left out.
+    /// It is named like a published solution, or is in an archive beside the untouched starter.
+    pub fn find_set_aside(&self, exercise: &Exercise) -> Option<&Message> {
+        let is_named_solution = |note: &&Message| {
+            let id = note.args.get("id");
+            let is_about_exercise = id.is_some_and(|id| id.text == exercise.id.as_str());
             note.id.as_deref() == Some("note-set-aside") && is_about_exercise
-        })
+        };
+        if let Some(note) = self.notes.iter().find(is_named_solution) {
+            return Some(note);
+        }
+
+        let LoadOutcome::Received(sources) = self.exercises.get(&exercise.id)? else {
+            return None;
+        };
+        if !sources.is_starter(exercise) {
+            return None;
+        }
+
+        let is_in_archive = |finding: &&Finding| {
+            let mut names = finding.file.split('/');
+            [MISPLACED_ENTRY, UNPLACED_FILE].contains(&finding.rule.as_str())
+                && names.any(|name| strip_archive_extension(name).is_some())
+        };
+        let misplaced = sources.findings.iter().find(is_in_archive);
+        let closed = self.notes.iter().find(|note| is_about_closed_work(note));
+        misplaced.map(|finding| &finding.message).or(closed)
     }
 
     /// Adds a note if the upload has any of the `unpublished` exercises, which a handout cannot

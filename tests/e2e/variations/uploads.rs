@@ -35,6 +35,25 @@ fn work_in_a_folder_named_solution_gets_no_final_0() {
 }
 
 #[test]
+fn an_archive_beside_the_starter_that_may_have_the_work_gets_no_final_0() {
+    for (archive, status) in [
+        ("solution.rar", 70),
+        ("ex00/solution.zip", 70),
+        ("slides.rar", 0),
+    ] {
+        let site = Site::new();
+        copy(&repository().join("templates/ex00"), &site.path("up/ex00"));
+        fs::write(site.path("up").join(archive), b"Rar!\x1a\x07").unwrap();
+
+        let card = site
+            .run("grade up ex00 --format json")
+            .expect(status)
+            .json();
+        assert_eq!(card["mark"].is_null(), status == 70, "{archive}: {card}");
+    }
+}
+
+#[test]
 fn a_wrapped_and_archived_solution_with_clutter_gets_full_marks() {
     let root = scratch();
     let root = root.path();

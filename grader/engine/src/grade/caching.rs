@@ -38,8 +38,10 @@ impl Grader {
         let queue = self.env.scheduler.queue();
         // A class asks its instructor whether such code is the work. Here, nobody can be asked.
         let id = &package.exercise.id;
-        if request.loaded.is_none() && submission.has_set_aside(id) {
-            let reason = msg!("reason-set-aside");
+        if request.loaded.is_none()
+            && let Some(note) = submission.find_set_aside(&package.exercise)
+        {
+            let reason = msg!("reason-set-aside", problem = note.clone());
             return Ok(Graded::timed(
                 package,
                 RunResults::Unfinished { reason },

@@ -13,7 +13,6 @@ use moulinette_model::exercise::Exercise;
 use moulinette_model::run_results::CompileError;
 use moulinette_model::verdict::Finding;
 use moulinette_submission::policy::Admitted;
-use moulinette_submission::sources::words;
 use moulinette_submission::student_manifest::{ActiveDependency, FILE, StudentManifest};
 
 /// The codes of rustc's errors for an unstable feature, and for `#![feature]` on a stable release.
@@ -21,9 +20,6 @@ const UNSTABLE_CODES: [&str; 2] = ["E0658", "E0554"];
 
 /// The words of those errors that have no code, such as for a function that is not yet `const`.
 const UNSTABLE_WORDS: [&str; 3] = ["is not yet stable", "is unstable", "is experimental"];
-
-/// The words of rustc's errors for a variable or a file that a build script could have provided.
-const MISSING_OUTPUT_WORDS: [&str; 3] = ["environment variable", "couldn't read", "file not found"];
 
 /// Returns a note with the version of each extra crate that `context` has. `chosen` are the crates
 /// that were asked of the kit, which may have brought a later release of another crate along.
@@ -127,41 +123,14 @@ pub(super) fn find(
     if !do_errors_show_lack {
         missing.clear();
     }
-    missing.extend(request_build_script(context, admitted, errors));
+    missing.extend(request_build_script(context, admitted));
     missing.extend(request_later_rust(errors));
     [missing, later_releases].concat()
 }
 
-/// Returns a request if `admitted` has a build script of its own, and the code or its compile
-/// `errors` show that it may need that script.
-pub(super) fn request_build_script(
-    context: &Context,
-    admitted: &Admitted,
-    errors: &[CompileError],
-) -> Option<Finding> {
-    let request = find_own_script(context, admitted)?;
-
-    let lacks_output = |error: &CompileError| {
-        let mut phrases = MISSING_OUTPUT_WORDS.iter();
-        phrases.any(|it| error.message.contains(it))
-    };
-    let crates = admitted.sources().with_path_crates();
-    let mut files = crates.flat_map(|sources| sources.files.values());
-    let may_need_script = errors.iter().any(lacks_output) || files.any(|it| may_read_script(it));
-    may_need_script.then_some(request)
-}
-
-/// Returns whether `code` has an optional variable or a condition, which a build script can set.
-fn may_read_script(code: &str) -> bool {
-    let mut pairs = words(code).zip(words(code).skip(1));
-    pairs.any(|pair| match pair {
-        ("cfg" | "cfg_attr", name) => name != "test",
-        (word, _) => word == "option_env",
-    })
-}
-
-/// Returns a request if a crate of `admitted` has a build script that is not the course's.
-fn find_own_script(context: &Context, admitted: &Admitted) -> Option<Finding> {
+/// Returns a request if a crate of `admitted` has a build script that is not the course's. Such a
+/// script can write any source file, so any failed check may be due to it.
+pub(super) fn request_build_script(context: &Context, admitted: &Admitted) -> Option<Finding> {
     let request = CrateRequest::new(BUILD_SCRIPT, CrateRequest::SCRIPT);
     for StudentsCrate { prefix, code, .. } in context.kit.students_crates(admitted) {
         let names_own_script = code.manifest().has_build_script() && !code.exercise().generated;

@@ -8,10 +8,31 @@ use fs_err::File;
 
 /// The extensions of archives. `.tar.gz` comes before `.gz`, so that the longer extension is found
 /// first.
-const EXTENSIONS: [&str; 22] = [
-    ".zip", ".tar.gz", ".tgz", ".tar", ".gz", ".rar", ".7z", ".tar.xz", ".tar.bz2", ".tar.zst",
-    ".txz", ".tbz", ".tbz2", ".tzst", ".xz", ".bz2", ".zst", ".zipx", ".bundle", ".dmg", ".iso",
+const EXTENSIONS: [&str; 24] = [
+    ".zip",
+    ".tar.gz",
+    ".tgz",
+    ".tar",
+    ".gz",
+    ".rar",
+    ".7z",
+    ".tar.xz",
+    ".tar.bz2",
+    ".tar.zst",
+    ".txz",
+    ".tbz",
+    ".tbz2",
+    ".tzst",
+    ".xz",
+    ".bz2",
+    ".zst",
+    ".zipx",
+    ".bundle",
+    ".dmg",
+    ".iso",
     ".sitx",
+    ".tar.lzma",
+    ".lzma",
 ];
 
 /// The first bytes of the containers that are not supported, each with its name.

@@ -49,8 +49,9 @@ fn work_waits_if_it_may_need_its_build_script() {
         (conditional, true),
         (optional, true),
         (ANSWER, false),
-        (WRONG, false),
-        (BROKEN, false),
+        // The script may overwrite these sources.
+        (WRONG, true),
+        (BROKEN, true),
     ] {
         let files = [("src/lib.rs", code), ("build.rs", "fn main() {}")];
         let card = example.submit(&files).0;

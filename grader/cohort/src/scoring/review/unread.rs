@@ -20,14 +20,12 @@ use moulinette_model::points::Points;
 use moulinette_model::text::list_first;
 use moulinette_model::verdict::{AMBIGUOUS_FILE, MISPLACED_ENTRY, UNPLACED_FILE};
 use moulinette_score::scorecard::{ExerciseScore, Scorecard, State};
-use moulinette_submission::load::{LoadOutcome, Submission, is_about_ungraded_work};
+use moulinette_submission::load::{
+    LoadOutcome, Submission, is_about_closed_work, is_about_ungraded_work,
+};
 
 /// The most files that one remark names.
 const MAX_NAMED: usize = 5;
-
-/// The beginnings of the names that students give to archives without code.
-const ATTACHMENTS: &str = "annex asset backup capture data doc donnees extra figure image log misc \
-    note old photo picture rapport report screenshot slide video";
 
 /// For each exercise of an upload that is no gap, the paths of the student's own Rust files.
 type OwnFiles = BTreeMap<ExerciseId, BTreeSet<String>>;
@@ -174,7 +172,7 @@ pub(super) fn review_upload(
     }
 
     for note in card.notes.iter().filter(|it| is_about_ungraded_work(it)) {
-        let may_be_work = has_gap || may_be_later_version(note);
+        let may_be_work = has_gap || is_about_closed_work(note);
         remarks.push(describe_ungraded(note.clone(), may_be_work));
     }
 
@@ -191,17 +189,6 @@ pub(super) fn review_upload(
         }
     }
     Ok(remarks)
-}
-
-/// Returns whether `note` is on an archive that cannot be opened, and whose name does not suggest
-/// other contents than code.
-fn may_be_later_version(note: &Message) -> bool {
-    let is_closed = note.id.as_deref() == Some("note-bad-archive");
-    let archive = note.args.get("archive").filter(|_| is_closed);
-    archive.is_some_and(|archive| {
-        let name = archive.text.to_lowercase();
-        !ATTACHMENTS.split(' ').any(|word| name.starts_with(word))
-    })
 }
 
 /// Returns the remark on something that was not graded, for the reason in `problem`. The remark is
