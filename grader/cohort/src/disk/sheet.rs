@@ -23,6 +23,10 @@ pub enum SheetError {
     #[error("it is neither a workbook nor text; save it as `.xlsx`, `.ods` or \"CSV UTF-8\"")]
     NotText,
     #[error(
+        "HTML and plain XML, such as `.fods`, are not supported; save it as `.xlsx`, `.ods` or CSV"
+    )]
+    Markup,
+    #[error(
         "cannot read it as a workbook ({0}); save it as `.xlsx`, `.ods` or CSV, without a password"
     )]
     Workbook(String),

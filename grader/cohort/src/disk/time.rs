@@ -4,7 +4,8 @@ use std::path::Path;
 
 use jiff::Timestamp;
 use jiff::civil::{Date, DateTime, Time};
-use jiff::tz::TimeZone;
+use jiff::fmt::strtime::BrokenDownTime;
+use jiff::tz::{Offset, TimeZone};
 
 mod written;
 
@@ -13,6 +14,12 @@ use written::Written;
 
 /// The most by which the zone of a Moodle server is assumed to differ from the course's zone.
 pub(crate) const MAX_ZONE_DIFFERENCE: jiff::SignedDuration = jiff::SignedDuration::from_hours(14);
+
+/// The form in which `git log` prints a time.
+const GIT_FORMAT: &str = "%a %b %e %H:%M:%S %Y %z";
+
+/// The earliest year of a roster. A spreadsheet saves a time of day without a date as one of 1899.
+const FIRST_YEAR: i16 = 1970;
 
 const END_OF_DAY: Time = Time::constant(23, 59, 59, 0);
 
@@ -31,12 +38,47 @@ pub(crate) fn parse(text: &str, zone: &TimeZone) -> Option<Timestamp> {
     if let Some(instant) = parse_instant(text) {
         return Some(instant);
     }
+    if let Ok(instant) = Timestamp::strptime(GIT_FORMAT, text) {
+        return Some(instant);
+    }
+    parse_local(text, zone).or_else(|| parse_with_zone(text, zone))
+}
+
+fn parse_local(text: &str, zone: &TimeZone) -> Option<Timestamp> {
     if let Some(time) = parse_iso(text) {
-        return zone.to_timestamp(time).ok();
+        let is_plausible = time.year() >= FIRST_YEAR;
+        return zone.to_timestamp(time).ok().filter(|_| is_plausible);
     }
 
     let written = Written::read(text).filter(|it| it.order != Some(Order::Either))?;
     to_timestamp(written.date, written.time, zone)
+}
+
+/// Parses a time of day that ends with an offset, or with the abbreviation that `zone` then has. Any
+/// other abbreviation may stand for several zones.
+fn parse_with_zone(text: &str, zone: &TimeZone) -> Option<Timestamp> {
+    let (local, name) = text.rsplit_once(' ').filter(|(local, _)| has_hour(local))?;
+    if let Some(offset) = parse_offset(name) {
+        return parse_local(local, &TimeZone::fixed(offset));
+    }
+
+    let time = parse_local(local, zone)?;
+    (zone.to_offset_info(time).abbreviation() == name).then_some(time)
+}
+
+/// Parses an offset such as `UTC`, `GMT+1`, `+0100` or `+01:00`.
+fn parse_offset(text: &str) -> Option<Offset> {
+    let after_name = ["UTC", "GMT"]
+        .iter()
+        .find_map(|name| text.strip_prefix(name));
+    if after_name == Some("") {
+        return Some(Offset::UTC);
+    }
+
+    let number = after_name.unwrap_or(text);
+    let read = |format| BrokenDownTime::parse(format, number).ok()?.offset();
+    let read_hours = || Offset::from_hours(after_name?.parse().ok()?).ok();
+    read("%z").or_else(|| read("%:z")).or_else(read_hours)
 }
 
 /// Parses a date such as `02/01/2027 18:00` as in French, with the day first. Returns `None` for a
@@ -110,6 +152,12 @@ mod tests {
             "Saturday, 5 December 2026, 9:00 PM",
             "Saturday, December 5, 2026, 9:00 PM",
             "samedi 5 décembre 2026, 21:00",
+            "le 5 décembre 2026 à 21h",
+            "2026-12-05 20:00 UTC",
+            "Sat, 05 Dec 2026 22:00:00 +0200",
+            "Sat Dec 5 22:00:00 2026 +0200",
+            "5 Dec 2026 22:00 +02:00",
+            "2026/12/05 10:00:00 PM GMT+2",
         ] {
             assert_eq!(
                 parse(text, &zone),
@@ -118,6 +166,11 @@ mod tests {
             );
         }
         assert_eq!(parse("05/12/2026 21:00", &zone), None);
+
+        let paris = TimeZone::posix("CET-1CEST,M3.5.0,M10.5.0/3").unwrap();
+        let expected = "2026-12-05T20:00Z".parse().ok();
+        assert_eq!(parse("2026-12-05 21:00 CET", &paris), expected);
+        assert_eq!(parse("2026-12-05 21:00 CEST", &paris), None);
     }
 
     #[test]
@@ -138,6 +191,9 @@ mod tests {
             ("01/02/2027 6:00 PM", None),
             ("1-2-2027", None),
             ("26-12-30", None),
+            ("27/01/05 12:00", None),
+            ("1899-12-30 18:00", None),
+            ("01/02/2027 18:00 UTC", None),
             ("2 jui 2027", None),
             ("2 Jan", None),
             ("2 Jan 11 PM", None),

@@ -20,6 +20,9 @@ pub(super) fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, SheetError> {
     if is_malformed || text.contains('\0') {
         return Err(SheetError::NotText);
     }
+    if text.trim_start().starts_with('<') {
+        return Err(SheetError::Markup);
+    }
     Ok(text)
 }
 

@@ -17,6 +17,10 @@ const MIN_LETTERS: usize = 3;
 /// The words between a date and its time, without accents.
 const LINKS: [&str; 2] = ["at", "a"];
 
+/// The earliest year that may be written with two digits. `27/01/05` is no date of 2005, and
+/// probably starts with the year.
+const FIRST_SHORT_YEAR: i16 = 2020;
+
 const ORDINAL_ENDINGS: [&str; 5] = ["st", "nd", "rd", "th", "er"];
 
 /// The formats of a time of day without its spaces.
@@ -53,7 +57,7 @@ pub(super) struct Written {
 impl Written {
     pub(super) fn read(text: &str) -> Option<Self> {
         let plain = deunicode::deunicode(text).to_lowercase().replace(',', " ");
-        let words = Vec::from_iter(plain.split_whitespace());
+        let words = Vec::from_iter(plain.split_whitespace().filter(|word| *word != "le"));
 
         // `mar` is a month as well as a weekday.
         Self::from_words(&words).or_else(|| {
@@ -131,6 +135,9 @@ fn make_date(year: &str, month: &str, day: &str) -> Option<Date> {
         _ => return None,
     };
     let year = century + year.parse::<i16>().ok()?;
+    if century > 0 && year < FIRST_SHORT_YEAR {
+        return None;
+    }
 
     let number = ORDINAL_ENDINGS.iter().find_map(|it| day.strip_suffix(it));
     let day = number.unwrap_or(day).parse().ok()?;

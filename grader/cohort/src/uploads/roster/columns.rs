@@ -145,6 +145,12 @@ impl Columns {
         (0..self.meanings.len()).filter(is_read).collect()
     }
 
+    /// Returns whether `line` is blank in each column that has a heading.
+    pub(super) fn is_blank(&self, line: &[String]) -> bool {
+        let mut cells = self.headings.iter().zip(line);
+        cells.all(|(heading, cell)| heading.is_empty() || is_blank(cell))
+    }
+
     /// Returns the last column with this meaning.
     pub(super) fn position(&self, column: Column) -> Option<usize> {
         self.meanings.iter().rposition(|meaning| *meaning == column)

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
-use super::columns::{Column, Columns, is_blank};
+use super::columns::{Column, Columns};
 use super::{Line, RosterError};
 use crate::disk::sheet::Sheet;
 use crate::disk::time;
@@ -202,7 +202,7 @@ impl Cells<'_> {
             self.columns.platform == Platform::Canvas && self.text(Column::LmsId).is_empty();
         let role = self.text(Column::Role).to_lowercase();
         let is_staff = STAFF_ROLES.contains(&role.as_str());
-        let is_empty = self.values.iter().all(|cell| is_blank(cell));
+        let is_empty = self.columns.is_blank(self.values);
         !is_heading && !is_staff && !is_empty
     }
 

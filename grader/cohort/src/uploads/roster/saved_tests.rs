@@ -188,6 +188,9 @@ fn a_cell_that_does_not_fit_its_column_is_refused() {
         ),
         ("id,team\n1,red\n2,TRUE", "a yes or a no"),
         ("id,team\n1,✔️", "a yes or a no"),
+        ("id,team\n1,\"Yes, with Ada\"", "a yes or a no"),
+        ("id,binôme\n1,en binôme\n2,seul", "a yes or a no"),
+        ("<?xml version='1.0'?>\n<table/>", "plain XML"),
         ("id,team\n1,x\n2,X\n3,", "a yes or a no"),
         ("id,team\n1,Y\n2,N", "a yes or a no"),
         ("id,team\n1,1\n2,1\n3,0", "a yes or a no"),
@@ -221,6 +224,11 @@ fn a_short_name_of_a_team_is_no_answer() {
         let read = Vec::from_iter(roster.lines.iter().map(|it| it.student.team.as_str()));
         assert_eq!(read, teams);
     }
+}
+
+#[test]
+fn a_note_below_no_heading_is_no_student() {
+    assert_eq!(identity("id,name,\nada,Ada,\n,,to check"), "ada|Ada|");
 }
 
 #[test]

@@ -33,7 +33,11 @@ const NAMING_COLUMNS: [(Column, &str); 3] = [
 ];
 
 /// The words for yes, without case and accents.
-const YES: [&str; 7] = ["yes", "true", "oui", "vrai", "ja", "ok", "okay"];
+const YES: [&str; 8] = ["yes", "true", "oui", "vrai", "ja", "si", "ok", "okay"];
+
+/// The answers that say that a student has a team, but not which, without case, accents and spaces.
+const IN_A_TEAM: &str = "binome enbinome trinome entrinome groupe engroupe equipe enequipe adeux \
+    pair paired inapair team inateam group inagroup withapartner withpartner";
 const TICKS: [char; 4] = ['✓', '✔', '✅', '☑'];
 
 /// The answers that could also be the name of a team, in lower case.
@@ -183,7 +187,10 @@ fn has_answers_as_teams(sheet: &Sheet, columns: &Columns) -> bool {
 fn find_yes(line: &[String], columns: &Columns, has_answers_as_teams: bool) -> Option<LineError> {
     for (column, subject) in NAMING_COLUMNS {
         let text = columns.cell(line, column);
-        let is_yes = YES.contains(&fold_spelling(text).as_str())
+        // A remark may follow, as in "Yes, with Ada".
+        let answer = fold_spelling(text.split([',', '(']).next().unwrap_or_default());
+        let is_yes = YES.contains(&answer.as_str())
+            || IN_A_TEAM.split(' ').any(|it| it == fold_spelling(text))
             || (text.starts_with(TICKS) && !text.contains(char::is_alphanumeric));
         let is_answer = column == Column::Team && has_answers_as_teams && !is_placeholder(text);
 
