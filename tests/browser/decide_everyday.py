@@ -85,6 +85,32 @@ class Everyday(decide.DecisionTest):
         self.page = stale
         self.question("undated", "bob").locator("button:has(strong)").first.dispatch_event("click")
         self.assertRegex(self.read_preview()[0], "^Bob Example .* → 16")
+        stale.click("#submit-decision")
+        expect(stale.locator("#alerts")).to_contain_text("have changed since the page was loaded")
+        self.assertFalse((self.folder / "answers.json").exists())
+
+    def test_a_set_mark_replaces_the_one_before(self):
+        self.open(self.serve().url)
+        for value in ["5", "6"]:
+            self.fill_in("ada", "mark", value=value, reason="Example")
+            self.read_preview()
+            self.save()
+        expect(self.decisions("ada")).to_have_count(1)
+        self.assertEqual(self.apply(), ["Ada Example 15 → 6"])
+
+    def test_a_decision_survives_the_restart_of_a_term(self):
+        server = self.serve(folder=self.top)
+        page = self.open(server.url)
+        page.click("#classes a:text('Decisions')")
+        button = self.question("undated", "bob").locator("button:has(strong)").first
+        expect(button).to_be_visible()
+
+        server.kill()
+        button.click()
+        expect(page.locator("#alerts")).to_contain_text("not saved yet")
+        page.on("dialog", lambda dialog: dialog.accept())
+        page.goto(self.serve("--port", server.port, folder=self.top).url)
+        expect(self.decisions("bob")).to_have_count(1)
 
     def test_a_list_that_has_changed_is_shown_again(self):
         page = self.open(self.serve().url)

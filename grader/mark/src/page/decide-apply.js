@@ -23,6 +23,7 @@ function renderState() {
   const onclick = () => {
     showList(shown.prospect);
     dialog.showModal();
+    dialog.scrollTop = 0;
   };
   const button = h(isPending ? "button.primary" : "button.quiet", { onclick }, tr(isPending ? "decide-review" : "decide-write-again"));
   part("state").replaceChildren(h(isPending ? "div.pending" : "div", {}, text, button));
@@ -63,6 +64,7 @@ async function apply() {
     await reload();
     if (prospect?.is_pending) {
       showList(prospect, tr("decide-list-changed"));
+      dialog.scrollTop = 0;
     } else {
       dialog.close();
       toast(tr("decide-applied"));

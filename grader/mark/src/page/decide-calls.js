@@ -31,7 +31,8 @@ import { load, store } from "./storage.js";
  *   students: Student[], decisions: Saved[], scale: number, exercises: string[], time_zone: string,
  *   is_synced: boolean }} Prospect
  * @typedef {{ edits?: { old: Decision | null, new: Decision | null }[],
- *   answers?: { accept?: object[], unaccept?: object[] }, seen?: Record<string, string> }} Proposal
+ *   answers?: { accept?: object[], unaccept?: object[] }, seen?: Record<string, string>,
+ *   decided?: string }} Proposal
  */
 
 /** The time for one call. An extension can put a commit on time, which must then be graded. */
@@ -153,16 +154,46 @@ export async function foresee(proposal) {
  */
 export async function save(proposal, owner = shown.info.owner) {
   if (isSaving) return;
-  store("decision", { proposal, owner });
+  // If the decision is sent again, it may itself be what has changed.
+  store("decision", { proposal: { ...proposal, decided: undefined }, owner });
   setSaving(true);
   callCount++;
 
-  const refusal = await keepSending(proposal, owner);
+  const refusal = (await findConflict(proposal)) ?? (await keepSending(proposal, owner));
   store("decision", null);
   setSaving(false);
 
   showError(refusal ? tr("decide-not-saved") : undefined, refusal);
   if (refusal) await reload();
+}
+
+/**
+ * Returns a refusal if the decisions about the students of `proposal` have changed since it was made,
+ * as in another tab.
+ *
+ * @param {Proposal} proposal
+ * @returns {Promise<Error | null>}
+ */
+async function findConflict({ seen = {}, decided }) {
+  if (decided === undefined) return null;
+
+  // A server that is away must not keep the decision from being sent.
+  const reply = await decide({ preview: {} }).catch(() => null);
+  const hasChanged = reply?.prospect && listDecided(reply.prospect, Object.keys(seen)) !== decided;
+  return hasChanged ? new Error(tr("marking-outdated-decision")) : null;
+}
+
+/**
+ * Returns the decisions and the acceptances that `prospect` has about the students with these `ids`.
+ *
+ * @param {Prospect} prospect
+ * @param {string[]} ids
+ * @returns {string}
+ */
+function listDecided(prospect, ids) {
+  const students = prospect.students.filter(({ id }) => ids.includes(id));
+  const isAboutThem = (/** @type {Saved} */ { decision }) => students.some(({ id, team }) => id === decision.student || (team && team === decision.team));
+  return JSON.stringify([prospect.decisions.filter(isAboutThem), students.map(({ accepted }) => accepted)]);
 }
 
 /**
@@ -211,15 +242,17 @@ export async function start() {
 }
 
 /**
- * Returns the work of `students` and of their team mates, as a proposal says that it has seen it.
+ * Returns the work of `students` and of their team mates, and the decisions about them, as a proposal
+ * says that it has seen them.
  *
  * @param {Student[]} students
- * @returns {Record<string, string>}
+ * @returns {Proposal}
  */
 export function listSeen(students) {
   const isConcerned = (/** @type {Student} */ other) => students.some((it) => it.id === other.id || (it.team && it.team === other.team));
   const concerned = [...shown.prospect.students.filter(isConcerned), ...students];
-  return Object.fromEntries(concerned.map(({ id, work }) => [id, work]));
+  const seen = Object.fromEntries(concerned.map(({ id, work }) => [id, work]));
+  return { seen, decided: listDecided(shown.prospect, Object.keys(seen)) };
 }
 
 addEventListener("beforeunload", (event) => {

@@ -85,7 +85,7 @@ export function confirm(title, students, proposal) {
   fieldset.disabled = true;
   part("decision-title").textContent = title;
   dialog.showModal();
-  preview({ ...proposal, seen: listSeen(students) }, students);
+  preview({ ...proposal, ...listSeen(students) }, students);
 }
 
 /** Shows the fields of the chosen kind, without any effect. */
@@ -139,18 +139,31 @@ function readDecision() {
   return { kind: "adjustment", ...owner, exercise: field("exercise").value || null, attempt: old?.attempt, [kind]: value, reason };
 }
 
+/**
+ * Returns the set mark that `decision` replaces, if any. The report would otherwise show both.
+ *
+ * @param {Decision} decision
+ * @returns {Decision | null}
+ */
+function findSetMark(decision) {
+  const subjectOf = (/** @type {Decision} */ it) => JSON.stringify([it.student, it.team, it.exercise, it.attempt]);
+  const isReplaced = (/** @type {Decision} */ old) => typeof old.mark === "number" && subjectOf(old) === subjectOf(decision);
+  const saved = shown.prospect.decisions.map((it) => it.decision);
+  return typeof decision.mark === "number" ? (saved.findLast(isReplaced) ?? null) : null;
+}
+
 /** Previews the decision in the fields. */
 function previewFields() {
   const decision = readDecision();
   if (!decision) return;
 
-  const { student, old } = subject;
-  const edits = [{ old, new: decision }];
+  const { student } = subject;
+  const edits = [{ old: subject.old ?? findSetMark(decision), new: decision }];
   // A lower mark must not make another attempt the best.
   if (typeof decision.mark === "number" && student.pin) edits.push({ old: null, new: student.pin });
 
   const students = [student, ...shown.prospect.students.filter(({ id }) => decision.upload && id === decision.student)];
-  preview({ edits, seen: listSeen(students) }, students);
+  preview({ edits, ...listSeen(students) }, students);
 }
 
 /**
@@ -171,7 +184,8 @@ async function preview(proposal, students) {
     if (asked !== proposal || !prospect) return;
     part("effect").replaceChildren(h("ul.rows", {}, listEffects(prospect, students)), h("p.faint", {}, tr("decide-about-saving")));
     submit.disabled = false;
-    submit.focus();
+    // A long list must be read from its start.
+    submit.focus({ preventScroll: true });
   } catch (error) {
     if (asked !== proposal) return;
     if (!fieldset.hidden) forgetPreview();

@@ -67,7 +67,7 @@ function renderAnswer(student, answer) {
     const askFirst = () => confirm(label.replaceAll("`", ""), [student], propose([answer]));
     if (mark === null) return askFirst();
 
-    const proposal = { ...propose([answer]), seen: listSeen([student]) };
+    const proposal = { ...propose([answer]), ...listSeen([student]) };
     const after = (await foresee(proposal))?.students.find(({ id }) => id === student.id);
     if (after && !givesItsMark(answer, student, after)) return askFirst();
     save(proposal);

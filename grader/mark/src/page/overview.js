@@ -14,8 +14,13 @@ function decisions(namesByReason) {
   return items.length > 0 ? h("ul", {}, items) : h("span.faint", {}, tr("marking-nobody"));
 }
 
+/** Returns the path of the pages of the class with this `summary`. */
+function locate(summary) {
+  return `${location.pathname}-/${summary.key}/`;
+}
+
 function row(summary, isInstructor) {
-  const path = `${location.pathname}-/${summary.key}/`;
+  const path = locate(summary);
   const hasUnsavedEdits = load("outbox", path)?.pending.length > 0;
   const name = h("th", { scope: "row" },
     h("a", { "href": path, "data-focus": summary.key }, summary.name),
@@ -35,6 +40,10 @@ function row(summary, isInstructor) {
 async function refresh() {
   try {
     const { title, marker, role, has_gradebook, language, classes } = await callNow({ call: "overview" });
+    // A restarted server's address leads here, and only the class's page can send its unsaved decision.
+    const unsaved = classes.map(locate).find((path) => load("decision", path));
+    if (unsaved && role === "instructor") return location.replace(`${unsaved}decide.html`);
+
     setLanguage(language);
     byId("title").textContent = title;
     byId("marker").textContent = marker;
