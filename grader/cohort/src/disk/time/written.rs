@@ -75,8 +75,6 @@ impl Written {
             parts.extend(pieces.filter(|it| !it.is_empty()));
         }
         let parts: [&str; 3] = parts.try_into().ok()?;
-        let separator = words[0].chars().find(|it| "/.-".contains(*it));
-        let (date, order) = read_date(parts, separator)?;
 
         let clock = String::from_iter(rest.skip_while(|word| LINKS.contains(word)));
         let clock = clock.replace("a.m.", "am").replace("p.m.", "pm");
@@ -85,11 +83,17 @@ impl Written {
             clock => Some(read_time(clock)?),
         };
 
+        // Somebody who writes `PM` may put the month first, even with dots.
+        let has_meridiem = clock.ends_with('m');
+        let separator = words[0].chars().find(|it| "/.-".contains(*it));
+        let separator = separator.map(|it| if it == '.' && has_meridiem { '/' } else { it });
+        let (date, order) = read_date(parts, separator)?;
+
         Some(Self {
             date,
             time,
             order,
-            has_english_style: clock.ends_with('m') || parts.iter().any(|it| it.len() == 1),
+            has_english_style: has_meridiem || parts.iter().any(|it| it.len() == 1),
         })
     }
 }
@@ -104,7 +108,7 @@ fn read_date(parts: [&str; 3], separator: Option<char>) -> Option<(Date, Option<
     } else if first.len() == 4 && first.bytes().all(|it| it.is_ascii_digit()) {
         make_date(first, second, third)
     } else if is_name(second) || separator == Some('.') {
-        // Nobody writes the month first with dots.
+        // With dots, the day comes first.
         make_date(third, second, first)
     } else {
         // `26-12-30` may start with the year.

@@ -130,7 +130,8 @@ impl Push<'_> {
 
         let latest = deadline.find_latest_push(self.found_at);
         let is_on_later_day = deadline.count_days(claimed) > deadline.count_days(latest);
-        let time = if is_on_later_day { latest } else { claimed };
+        let tolerated = latest.max(deadline.bring_forward(claimed));
+        let time = if is_on_later_day { tolerated } else { claimed };
         self.lacked_at.map_or(time, |earliest| time.max(earliest))
     }
 }

@@ -191,6 +191,8 @@ fn a_cell_that_does_not_fit_its_column_is_refused() {
         ("id,team\n1,\"Yes, with Ada\"", "a yes or a no"),
         ("id,binôme\n1,en binôme\n2,seul", "a yes or a no"),
         ("<?xml version='1.0'?>\n<table/>", "plain XML"),
+        ("id,team\n1,✅ yes", "a yes or a no"),
+        ("id,team\n1,T\n2,T\n3,F", "a yes or a no"),
         ("id,team\n1,x\n2,X\n3,", "a yes or a no"),
         ("id,team\n1,Y\n2,N", "a yes or a no"),
         ("id,team\n1,1\n2,1\n3,0", "a yes or a no"),

@@ -38,10 +38,10 @@ const YES: [&str; 8] = ["yes", "true", "oui", "vrai", "ja", "si", "ok", "okay"];
 /// The answers that say that a student has a team, but not which, without case, accents and spaces.
 const IN_A_TEAM: &str = "binome enbinome trinome entrinome groupe engroupe equipe enequipe adeux \
     pair paired inapair team inateam group inagroup withapartner withpartner";
-const TICKS: [char; 4] = ['✓', '✔', '✅', '☑'];
+const TICKS: [char; 5] = ['✓', '✔', '✅', '☑', '👍'];
 
 /// The answers that could also be the name of a team, in lower case.
-const SHORT_ANSWERS: [&str; 5] = ["x", "y", "o", "n", "1"];
+const SHORT_ANSWERS: [&str; 8] = ["x", "y", "o", "n", "t", "v", "f", "1"];
 
 /// Fails at the first cell of `sheet` that its column cannot mean, or may mean in two ways.
 pub(super) fn check(sheet: &Sheet, columns: &Columns) -> Result<(), RosterError> {
@@ -188,7 +188,8 @@ fn find_yes(line: &[String], columns: &Columns, has_answers_as_teams: bool) -> O
     for (column, subject) in NAMING_COLUMNS {
         let text = columns.cell(line, column);
         // A remark may follow, as in "Yes, with Ada".
-        let answer = fold_spelling(text.split([',', '(']).next().unwrap_or_default());
+        let answer = text.split([',', '(']).next().unwrap_or_default();
+        let answer = fold_spelling(answer.trim_start_matches(TICKS));
         let is_yes = YES.contains(&answer.as_str())
             || IN_A_TEAM.split(' ').any(|it| it == fold_spelling(text))
             || (text.starts_with(TICKS) && !text.contains(char::is_alphanumeric));
