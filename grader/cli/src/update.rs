@@ -263,7 +263,7 @@ pub(super) fn finish(
 
     // The list of what needs attention is printed even if an export fails.
     let exported = exports.write(&class.dir, &published.rows, zone, &report, common);
-    output::print(&attention(&published.attention))?;
+    output::print(&attention(class, &published.attention))?;
     exported?;
 
     // A row has a "gap" if the student's work could not be graded.
@@ -304,7 +304,7 @@ fn summary(class: &Class, figures: &Figures) -> String {
 }
 
 /// Returns the section "Needs attention" of the output, which starts with an empty line.
-pub(super) fn attention(attention: &RemarkList<'_>) -> String {
+pub(super) fn attention(class: &Class, attention: &RemarkList<'_>) -> String {
     if attention.is_empty() {
         "\nNothing needs attention.".to_owned()
     } else {
@@ -316,7 +316,8 @@ pub(super) fn attention(attention: &RemarkList<'_>) -> String {
             text += "\n`rescore` with `--accept KIND:ID` dismisses a remark that you have checked.";
         }
         if attention.values().any(|it| !it.questions.is_empty()) {
-            text += "\nTo answer the questions in the browser, run `mark` on the same folder.";
+            let command = advise!("mark {}", class.dir.display());
+            text += &format!("\nTo answer the questions in the browser, run `{command}`.");
         }
         text
     }

@@ -76,9 +76,10 @@ fn manifest_is_blamed_only_for_errors_that_it_causes() {
         let blamed: Vec<&str> = errors.filter_map(|error| error["file"].as_str()).collect();
 
         assert_eq!(blamed.join(" "), files, "{exercise:#}");
+        // The script is not blamed for an error, but may have written any source.
         assert_eq!(
             exercise["findings"].to_string().contains("build"),
-            code.contains("OUT_DIR"),
+            *manifest != not_toml,
             "{exercise:#}"
         );
     }

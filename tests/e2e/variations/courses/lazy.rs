@@ -66,8 +66,8 @@ fn weakly_tested_functions_are_named_until_they_are_accepted() {
     let lines = [
         // Of the eight tests, no constants pass `counts`, and both tests of `is_even`.
         "lazy work gets 75 %",
-        "`sort`: `{}` at src/lib.rs:3",
-        "`square`: `{ 1 }` at src/lib.rs:6",
+        "`sort`: `{}` in src/lib.rs",
+        "`square`: `{ 1 }` in src/lib.rs",
         "`evens`: `{ std::iter::once(0) }`",
         "`trim`: `{ text.to_string() }`",
     ];

@@ -38,7 +38,6 @@ fn grade(example: &Example) -> Value {
 fn shared_crate_is_under_the_policy_and_in_the_cache_key() {
     let example = example("excluded_crates = ['*']", "../common");
     let script = "fn main() { println!(\"cargo:rustc-env=N=42\") }";
-    example.write("work/common", &[("build.rs", script)]);
 
     for (settings, body, mark, quoted) in [
         ("", "42", 100.0, "answers"),
@@ -74,10 +73,17 @@ fn shared_crate_is_under_the_policy_and_in_the_cache_key() {
             &ANSWER.replace("42", body),
         );
 
+        let has_script = body.contains("env!");
+        if has_script {
+            example.write("work/common", &[("build.rs", script)]);
+        }
+
         let card = grade(&example);
+        if has_script {
+            std::fs::remove_file(example.path().join("work/common/build.rs")).unwrap();
+        }
         assert_eq!(card["mark"], mark, "{card}");
-        let may_need_script = body.contains("env!") || body.contains("include!");
-        let needs_decision = quoted == "excluded_crates" || may_need_script;
+        let needs_decision = quoted == "excluded_crates" || has_script;
         assert_eq!(card["provisional"], needs_decision, "{card}");
         assert_eq!(card["ignored"], json!([]));
         assert_contains(&card.to_string(), quoted);
