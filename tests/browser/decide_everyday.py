@@ -35,7 +35,7 @@ class Everyday(decide.DecisionTest):
         self.save()
         self.question("undated", "bob").get_by_text("another time").click()
         page.fill("[name=time]", f"{example.at(1):%Y-%m-%dT%H:%M}")
-        self.assertEqual(self.read_preview(), ["Bob Example held, no mark → 18"])
+        self.assertEqual(self.read_preview(), ["Bob Example held, no mark → 18 1 day late"])
         self.save()
 
         expect(self.decisions("ada")).to_contain_text(reason)

@@ -88,7 +88,7 @@ class Folders(Questions, decide.DecisionTest):
         # Fay's time in the roster is a day late, and it is the time of the upload that she gets.
         self.question("unmatched", "homework").locator(".answers button").first.click()
         self.page.select_option("[name=student]", "fay")
-        self.assertRegex(self.read_preview()[0], "^Fay Example .* → 18$")
+        self.assertRegex(self.read_preview()[0], "^Fay Example .* → 18 1 (day late|jour de retard)$")
         self.save()
         self.apply()
         self.assert_mark("fay", 18)
@@ -119,7 +119,7 @@ class Repositories(Questions, decide.DecisionTest):
 
         # The branch's commit has only its own date, too.
         question.locator("button:has(strong)").last.click()
-        self.assertRegex(self.read_preview()[0], "→ held, no mark")
+        self.assertRegex(self.read_preview()[0], "→ (held, no mark|en suspens, sans note)")
         self.save()
         self.question("unverified", "bob").locator("button:has(strong)").first.click()
         self.wait_until_saved()

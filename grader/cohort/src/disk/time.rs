@@ -41,7 +41,7 @@ pub(crate) fn parse(text: &str, zone: &TimeZone) -> Option<Timestamp> {
     if let Ok(instant) = Timestamp::strptime(GIT_FORMAT, text) {
         return Some(instant);
     }
-    parse_local(text, zone).or_else(|| parse_with_zone(text, zone))
+    parse_local(text, zone).or_else(|| parse_with_offset(text))
 }
 
 fn parse_local(text: &str, zone: &TimeZone) -> Option<Timestamp> {
@@ -54,16 +54,11 @@ fn parse_local(text: &str, zone: &TimeZone) -> Option<Timestamp> {
     to_timestamp(written.date, written.time, zone)
 }
 
-/// Parses a time of day that ends with an offset, or with the abbreviation that `zone` then has. Any
-/// other abbreviation may stand for several zones.
-fn parse_with_zone(text: &str, zone: &TimeZone) -> Option<Timestamp> {
-    let (local, name) = text.rsplit_once(' ').filter(|(local, _)| has_hour(local))?;
-    if let Some(offset) = parse_offset(name) {
-        return parse_local(local, &TimeZone::fixed(offset));
-    }
-
-    let time = parse_local(local, zone)?;
-    (zone.to_offset_info(time).abbreviation() == name).then_some(time)
+/// Parses a time of day that ends with an offset. An abbreviation such as `CST` may stand for several
+/// zones, and is not read.
+fn parse_with_offset(text: &str) -> Option<Timestamp> {
+    let (local, offset) = text.rsplit_once(' ').filter(|(local, _)| has_hour(local))?;
+    parse_local(local, &TimeZone::fixed(parse_offset(offset)?))
 }
 
 /// Parses an offset such as `UTC`, `GMT+1`, `+0100` or `+01:00`.
@@ -166,11 +161,6 @@ mod tests {
             );
         }
         assert_eq!(parse("05/12/2026 21:00", &zone), None);
-
-        let paris = TimeZone::posix("CET-1CEST,M3.5.0,M10.5.0/3").unwrap();
-        let expected = "2026-12-05T20:00Z".parse().ok();
-        assert_eq!(parse("2026-12-05 21:00 CET", &paris), expected);
-        assert_eq!(parse("2026-12-05 21:00 CEST", &paris), None);
     }
 
     #[test]

@@ -133,7 +133,8 @@ impl<'a> Search<'a> {
 
         // A program would resemble the program of every other package, since both define `main`.
         let is_program = graded_texts.get(entry).is_some_and(|it| defines_main(it));
-        let with_other_packages = !is_program && is_untouched_starter(&graded_texts, exercise);
+        let is_starter = is_untouched_starter(&graded_texts, exercise);
+        let with_other_packages = !is_program && is_starter;
 
         // The candidates are the Rust files and archives in the folder, and the Rust files outside
         // all exercises. Graded files and the crate's data files are skipped.
@@ -150,7 +151,14 @@ impl<'a> Search<'a> {
             // Find the graded file that the candidate resembles.
             let on_disk = folder.path.join(&path);
             let original = if text.is_empty() && !path.starts_with("../") {
-                self.find_original_in_archive(&on_disk, &graded_texts, entry)
+                match self.read_archive(&on_disk) {
+                    Some(files) => files
+                        .iter()
+                        .find_map(|(path, text)| find_original(path, text, &graded_texts, entry)),
+                    // An archive that cannot be opened may have the work, if nothing else has.
+                    None if archive::is_archive(&on_disk) => is_starter.then_some(entry.as_str()),
+                    None => None,
+                }
             } else {
                 find_original(&path, &text, &graded_texts, entry)
             };
@@ -168,35 +176,15 @@ impl<'a> Search<'a> {
         outcome
     }
 
-    /// Returns the path of a `graded` file that some file in `archive` resembles; see
-    /// [`find_original`]. `entry` is the path of the crate's root file.
-    fn find_original_in_archive<'g>(
-        &self,
-        archive: &Path,
-        graded: &'g Files,
-        entry: &'g str,
-    ) -> Option<&'g str> {
-        self.read_archive(archive)
-            .iter()
-            .find_map(|(path, text)| find_original(path, text, graded, entry))
-    }
-
-    /// Returns the Rust files in the archive at `path`, or no files if the archive cannot be
-    /// extracted.
-    fn read_archive(&self, path: &Path) -> Files {
-        let Ok(scratch) = Workdir::create(&env::temp_dir()) else {
-            return Files::new();
-        };
+    /// Returns the Rust files in the archive at `path`, unless it cannot be extracted.
+    fn read_archive(&self, path: &Path) -> Option<Files> {
+        let scratch = Workdir::create(&env::temp_dir()).ok()?;
         let folder = scratch.path().join("archive");
-        let is_extracted = DirBuilder::new().mode(0o700).create(&folder).is_ok()
-            && archive::extract(path, &folder, &mut self.budget.borrow_mut()).is_ok();
-        if !is_extracted {
-            return Files::new();
-        }
+        DirBuilder::new().mode(0o700).create(&folder).ok()?;
+        archive::extract(path, &folder, &mut self.budget.borrow_mut()).ok()?;
 
-        read_files(&folder, self.limits.depth, None, self.limits)
-            .take(self.limits.files)
-            .collect()
+        let files = read_files(&folder, self.limits.depth, None, self.limits);
+        Some(files.take(self.limits.files).collect())
     }
 
     /// Returns the path and the text of each Rust file or archive in `folder`, followed by the Rust

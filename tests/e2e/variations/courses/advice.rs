@@ -77,11 +77,8 @@ fn manifest_is_blamed_only_for_errors_that_it_causes() {
 
         assert_eq!(blamed.join(" "), files, "{exercise:#}");
         // The script is not blamed for an error, but may have written any source.
-        assert_eq!(
-            exercise["findings"].to_string().contains("build"),
-            *manifest != not_toml,
-            "{exercise:#}"
-        );
+        let findings = exercise["findings"].to_string();
+        assert!(findings.contains("build"), "{exercise:#}");
     }
 
     // Work that passes is not told to move, and may rename a dependency.

@@ -9,7 +9,11 @@ use crate::uploads::worksheet_wording;
 /// punctuation.
 const PLACEHOLDERS: &str = "0 na nan nil null none no not nobody nothing tbd tba todo unknown unassigned empty \
     blank solo single alone self individual individually ungrouped default false \
-    aucun aucune faux nein sans non neant rien vide seul seule individuel individuelle monome inconnu nd";
+    aucun aucune faux nein sans non neant rien vide seul seule individuel individuelle monome inconnu nd \
+    adefinir nope";
+
+/// The signs that mean "no".
+const CROSSES: [&str; 3] = ["❌", "✗", "✘"];
 
 /// The first words of phrases that mean "no team" in a roster's `team` column. Such a phrase ends
 /// with a word of [`NEGATED`], as in `no partner`.
@@ -58,10 +62,13 @@ pub(crate) fn rotations(name: &str) -> Vec<String> {
 
 /// Returns whether `team` stands for having no team, as `N/A` and Moodle's default group do.
 pub(crate) fn is_placeholder(team: &str) -> bool {
-    let folded = fold_spelling(team);
+    // A remark may follow, as in "no (alone)".
+    let answer = team.split('(').next().filter(|it| !it.is_empty());
+    let folded = fold_spelling(answer.unwrap_or(team));
     let is_negation = NEGATIONS.split(' ').any(|word| folded.starts_with(word))
         && NEGATED.split(' ').any(|word| folded.ends_with(word));
     folded.is_empty()
+        || CROSSES.contains(&team)
         || is_negation
         || is_default_group(team)
         || PLACEHOLDERS.split(' ').any(|word| word == folded)

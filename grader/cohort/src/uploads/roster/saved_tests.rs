@@ -191,6 +191,7 @@ fn a_cell_that_does_not_fit_its_column_is_refused() {
         ("id,team\n1,\"Yes, with Ada\"", "a yes or a no"),
         ("id,binôme\n1,en binôme\n2,seul", "a yes or a no"),
         ("<?xml version='1.0'?>\n<table/>", "plain XML"),
+        ("id,team\n1,oui avec Bob", "a yes or a no"),
         ("id,team\n1,✅ yes", "a yes or a no"),
         ("id,team\n1,T\n2,T\n3,F", "a yes or a no"),
         ("id,team\n1,x\n2,X\n3,", "a yes or a no"),
@@ -225,6 +226,16 @@ fn a_short_name_of_a_team_is_no_answer() {
 
         let read = Vec::from_iter(roster.lines.iter().map(|it| it.student.team.as_str()));
         assert_eq!(read, teams);
+    }
+}
+
+#[test]
+fn a_no_with_a_remark_is_no_team() {
+    for text in ["non (seul)", "❌", "à définir"] {
+        assert!(
+            crate::uploads::matching::spellings::is_placeholder(text),
+            "{text}"
+        );
     }
 }
 

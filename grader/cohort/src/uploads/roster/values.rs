@@ -33,12 +33,17 @@ const NAMING_COLUMNS: [(Column, &str); 3] = [
 ];
 
 /// The words for yes, without case and accents.
-const YES: [&str; 8] = ["yes", "true", "oui", "vrai", "ja", "si", "ok", "okay"];
+const YES: [&str; 9] = [
+    "yes", "yep", "true", "oui", "vrai", "ja", "si", "ok", "okay",
+];
 
 /// The answers that say that a student has a team, but not which, without case, accents and spaces.
 const IN_A_TEAM: &str = "binome enbinome trinome entrinome groupe engroupe equipe enequipe adeux \
     pair paired inapair team inateam group inagroup withapartner withpartner";
-const TICKS: [char; 5] = ['✓', '✔', '✅', '☑', '👍'];
+const TICKS: [char; 6] = ['✓', '✔', '✅', '☑', '☒', '👍'];
+
+/// The starts of a remark after an answer.
+const REMARK_STARTS: [&str; 5] = [",", "(", " with ", " avec ", " please"];
 
 /// The answers that could also be the name of a team, in lower case.
 const SHORT_ANSWERS: [&str; 8] = ["x", "y", "o", "n", "t", "v", "f", "1"];
@@ -188,7 +193,8 @@ fn find_yes(line: &[String], columns: &Columns, has_answers_as_teams: bool) -> O
     for (column, subject) in NAMING_COLUMNS {
         let text = columns.cell(line, column);
         // A remark may follow, as in "Yes, with Ada".
-        let answer = text.split([',', '(']).next().unwrap_or_default();
+        let starts = REMARK_STARTS.iter().filter_map(|it| text.find(it));
+        let answer = &text[..starts.min().unwrap_or(text.len())];
         let answer = fold_spelling(answer.trim_start_matches(TICKS));
         let is_yes = YES.contains(&answer.as_str())
             || IN_A_TEAM.split(' ').any(|it| it == fold_spelling(text))
