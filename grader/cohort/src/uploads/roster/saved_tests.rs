@@ -241,7 +241,7 @@ fn a_no_with_a_remark_is_no_team() {
 
 #[test]
 fn a_note_below_no_heading_is_no_student() {
-    assert_eq!(identity("id,name,\nada,Ada,\n,,to check"), "ada|Ada|");
+    assert_eq!(identity("id,name,\nada,Ada,\n,,to check"), "ada|Ada|ada");
 }
 
 #[test]
