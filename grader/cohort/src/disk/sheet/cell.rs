@@ -12,7 +12,7 @@ const LEAST_ROUNDED: f64 = 1e15;
 
 const SECONDS_PER_DAY: f64 = 86_400.0;
 
-/// What a cell shows beyond its value.
+/// The parts of a number format that change the text of a cell.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Format {
     /// The least number of digits: 5 shows the number 123 as the ID `00123`.
