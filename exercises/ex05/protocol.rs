@@ -431,9 +431,11 @@ runner::protocol! {
     refusal = is_refusal;
 }
 
-/// Returns whether the last step is a core operation that is refused, or that has nothing to free.
+/// Returns whether the last step is a core operation that may be refused, or that has nothing to free.
 fn is_refusal(script: &[Step], responses: &[Response]) -> Option<bool> {
     match (script.last()?, responses.split_last()?) {
+        // A service may have a shortest lease.
+        (Step::try_acquire { term, .. }, _) if is_below_a_second(*term, script) => Some(true),
         (_, (Response::try_acquire(answer), _)) => Some(!matches!(answer.value, Answer::Acquired { .. })),
         (_, (Response::is_valid(answer), _)) => Some(!answer.value),
         (Step::release { lock, .. }, (Response::release(answer), earlier)) => {
@@ -442,6 +444,19 @@ fn is_refusal(script: &[Step], responses: &[Response]) -> Option<bool> {
         }
         _ => None,
     }
+}
+
+/// Returns whether `term` asks for less than a second, under the last settings of `script`.
+fn is_below_a_second(term: Term, script: &[Step]) -> bool {
+    let mut default_ms = Settings::default().default_ms;
+    for step in script {
+        if let Step::configure { settings } = step {
+            default_ms = settings.default_ms;
+        }
+    }
+
+    let lease = term.duration().unwrap_or(Duration::from_millis(default_ms));
+    lease < Duration::from_secs(1)
 }
 
 /// Returns the end of the last lease that `try_acquire` gave for the lock `name`, or the start of the
