@@ -30,10 +30,10 @@ pub fn tasks_keep_their_acknowledged_state(property: &mut PropertyRunner<Script>
     let histories = after_creating(2..5, step, 4..12);
     let reads = [get(T0), get(T1), list()];
 
-    let ordinary_texts = texts(Alphabet::Unicode, 1025);
+    // A server may cut long fields if its answer shows that, which the answer to an import cannot.
     let texts_are_changed = [
-        fields_are_changed(&ordinary_texts),
-        imports_change_fields(&ordinary_texts),
+        fields_are_changed(&texts(Alphabet::Unicode, 1025)),
+        imports_change_fields(&texts(Alphabet::Unicode, 17)),
     ];
 
     property

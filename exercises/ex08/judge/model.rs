@@ -17,7 +17,8 @@ const LIST_RULE: &str =
     "R2: `list_tasks` streams each task once, as created or imported, with its last acknowledged status.";
 const IMPORT_RULE: &str = "R3: `import_tasks` returns one ID for each request.";
 
-/// A server that refuses a task with more bytes in its fields loses nothing, and is not capped.
+/// A server that refuses a task with more bytes in its fields, or answers with less of them, loses
+/// nothing that it has acknowledged.
 const ORDINARY_TASK_BYTES: usize = 100;
 /// The length of the title in the statement's example. A server may refuse a shorter text.
 const SHORTEST_TEXT_BYTES: usize = "learn".len();
@@ -107,18 +108,26 @@ impl Task {
         self
     }
 
-    /// Returns whether the fields have a usual length, and only the letters `a` to `z` and spaces. A
-    /// server that validates its requests may refuse any other task.
-    fn is_ordinary(&self) -> bool {
+    /// Returns all the fields that the client has chosen, joined.
+    fn text(&self) -> String {
         let mut text = format!("{}{}", self.title, self.description);
         for (key, value) in &self.metadata {
             text.extend([key.as_str(), value]);
         }
+        text
+    }
 
+    fn is_large(&self) -> bool {
+        self.text().len() > ORDINARY_TASK_BYTES
+    }
+
+    /// Returns whether the fields have a usual length, and only the letters `a` to `z` and spaces. A
+    /// server that validates its requests may refuse any other task.
+    fn is_ordinary(&self) -> bool {
         let is_plain = |byte: u8| byte.is_ascii_lowercase() || byte == b' ';
         let is_too_short =
             self.title.len() < SHORTEST_TEXT_BYTES || (1..SHORTEST_TEXT_BYTES).contains(&self.description.len());
-        !is_too_short && text.len() <= ORDINARY_TASK_BYTES && text.bytes().all(is_plain)
+        !is_too_short && !self.is_large() && self.text().bytes().all(is_plain)
     }
 
     /// Returns this task as the server must show it, if it is in `slot`.
@@ -243,7 +252,8 @@ impl Store {
             ) => {
                 let sent = Task::pending(title, description, metadata);
                 let created = Task::from_view(created).with_keys_of(&sent);
-                self.tasks.push(if sent.is_kept_in(&created) { created } else { sent });
+                let follows_answer = sent.is_large() || sent.is_kept_in(&created);
+                self.tasks.push(if follows_answer { created } else { sent });
             }
             (Step::import { titles }, Response::import(Ok(ids))) if *ids == titles.len() => {
                 self.tasks.extend(titles.iter().map(|title| Task::imported(title)));
