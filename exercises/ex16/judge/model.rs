@@ -31,15 +31,16 @@ pub fn keeps_users(case: &Case<'_, Script>) -> Result<(), Violation> {
 }
 
 /// Like [`keeps_users`], but neither a well-formed user nor a concurrent call may be refused,
-/// and an e-mail keeps its case.
+/// and a name and an e-mail keep their case.
 pub fn keeps_users_and_refuses_nothing(case: &Case<'_, Script>) -> Result<(), Violation> {
     keeps_users(case)?;
 
     for (at, step, response) in case.steps() {
         if let (Step::create { name, email, .. }, Response::create(Returned(Ok(created)))) = (step, response) {
             let expected = format!("Ok({:?})", view(name, email));
+            let keeps_email = created.email == *email || email.contains(char::is_whitespace);
             ensure!(
-                created.email == *email || email.contains(char::is_whitespace),
+                created.name == *name && keeps_email,
                 Violation::new(at, expected, Script::show(response))
             );
         }
@@ -166,7 +167,12 @@ impl Users {
             return Ok(());
         }
 
-        // A service that returns the e-mail in another case has created that user, and must keep it.
+        // A service that returns a field in another case has created that user, and must keep it.
+        if let Ok(created) = answer
+            && created.name.to_lowercase() == user.name.to_lowercase()
+        {
+            user.name.clone_from(&created.name);
+        }
         if let Ok(created) = answer
             && created.email.to_lowercase() == user.email.to_lowercase()
         {
