@@ -86,10 +86,9 @@ fn count_deliveries_in_order(driver: &mut Driver, expected_ids: &[String]) -> us
 /// many of them are not delivered again, or `messages` if the reader has received none.
 pub(super) fn return_backlog(driver: &mut Driver, messages: u16, way: GiveBack) -> usize {
     let limit = usize::from(messages);
-    driver.restart(|config| {
-        config.max_unacked_messages = limit;
-        config.ack_timeout_ms = HOUR_MS;
-    });
+
+    // A patient reader outlasts the default timeout, so a message that waits for it is not lost.
+    driver.restart(|config| config.max_unacked_messages = limit);
     subscribe_reader(driver);
     publish_many(driver, u32::from(messages));
 

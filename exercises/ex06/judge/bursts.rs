@@ -5,7 +5,7 @@ use ex06_protocol::{GiveBack, Response, Script, Step, steps::*};
 use judge::{PropertyRunner, Verdict, Violation, ensure};
 
 use crate::judge::Case;
-use crate::judge::timing::patient;
+use crate::judge::timing::{Pace, patient, prompt};
 
 /// More messages than a bounded log or queue is likely to have room for.
 const BACKLOG: u32 = 101_000;
@@ -36,15 +36,17 @@ pub fn check_backlogs(property: &mut PropertyRunner<Script>) -> Verdict {
 }
 
 /// Helper: requires that up to `largest` held messages come back after a departure.
-pub fn check_departure_burst(property: &mut PropertyRunner<Script>, largest: u16) -> Verdict {
-    let script = |count| patient(vec![return_backlog(count, GiveBack::Leave)]);
+pub fn check_departure_burst(property: &mut PropertyRunner<Script>, pace: Pace, largest: u16) -> Verdict {
+    let script = |count| pace(vec![return_backlog(count, GiveBack::Leave)]);
     property.burst(QUICK, largest, script, forgets_nothing)
 }
 
-/// Helper: requires that many held messages come back after a departure, and after rejections.
+/// Helper: requires that many held messages come back at once after a departure, and after
+/// rejections.
 pub fn check_returned_backlogs(property: &mut PropertyRunner<Script>) -> Verdict {
-    let rejections = |count| patient(vec![return_backlog(count, GiveBack::Nack)]);
-    check_departure_burst(property, QUICK).and_then(|| property.burst(257, REJECTIONS, rejections, forgets_nothing))
+    let rejections = |count| vec![return_backlog(count, GiveBack::Nack)];
+    check_departure_burst(property, prompt, QUICK)
+        .and_then(|| property.burst(257, REJECTIONS, rejections, forgets_nothing))
 }
 
 /// Requires that the broker accepts every message of a backlog.

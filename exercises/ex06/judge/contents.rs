@@ -83,11 +83,12 @@ fn read_two_copies(contents: Contents) -> Vec<Step> {
         subscribe(ALICE_IN_B, &[TOPIC]),
         subscribe(ALICE_IN_C, &[TOPIC]),
         publish_contents(TOPIC, contents.clone()),
-        publish_contents(TOPIC, contents),
         poll_contents(ALICE, 1),
         poll_contents(ALICE_IN_B, 1),
         // A broker may hold back the second copy until the first is acknowledged.
         consume(ALICE_IN_C, 1),
+        // An earlier poll that exceeds `max_messages` could have taken this copy too.
+        publish_contents(TOPIC, contents),
         poll_contents(ALICE_IN_C, 1),
     ]);
     script

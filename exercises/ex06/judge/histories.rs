@@ -181,22 +181,26 @@ pub fn histories_with_expiry() -> Part {
 }
 
 /// Generates histories in which held messages time out at each pause. Half of them have a low
-/// limit on unacknowledged messages.
+/// limit on unacknowledged messages. These have one group, because a broker may apply the limit to
+/// all groups of a consumer together.
 pub fn histories_with_timeouts() -> Part {
-    let configurations = select(vec![
-        vec![ack_timeout(BRIEF_MS)],
-        vec![ack_timeout_and_limit(BRIEF_MS, LOW_LIMIT)],
-    ]);
-    let mut moves = moves_with_joins(2);
+    let unlimited = histories_with_pauses(ack_timeout(BRIEF_MS), 2);
+    let limited = histories_with_pauses(ack_timeout_and_limit(BRIEF_MS, LOW_LIMIT), 1);
+    prop_oneof![unlimited, limited].boxed()
+}
+
+/// Generates `configuration`, an opening, moves with pauses, and drains, in `group_count` groups.
+fn histories_with_pauses(configuration: Step, group_count: Slot) -> Part {
+    let mut moves = moves_with_joins(group_count);
     moves.add(3, (WAIT_MS..2 * WAIT_MS).prop_map(linger));
 
     concatenate(vec![
-        configurations.boxed(),
-        opening(2),
+        always(&[configuration]),
+        opening(group_count),
         moves.sequence(),
         // All held messages time out, so no member stays at its limit.
         always(&[linger(WAIT_MS)]),
-        drains(2),
+        drains(group_count),
     ])
 }
 

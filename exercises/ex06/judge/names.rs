@@ -87,15 +87,17 @@ pub fn check_distinct_names(property: &mut PropertyRunner<Script>) -> Verdict {
 }
 
 /// Returns a script in which `reader` acknowledges its first message, and resumes at the second.
+/// Each poll finds one message, so the size of a batch does not matter.
 fn name_is_changed(reader: &Reader) -> Vec<Step> {
-    let mut script = opening(std::slice::from_ref(reader));
-    script.extend([
+    vec![
+        subscribe_named(reader.clone(), Semantics::AtLeastOnce),
+        publish_named(reader.topic.clone(), "m1".to_owned()),
         poll_named(reader.clone()),
         acknowledge_named(reader.clone()),
+        publish_named(reader.topic.clone(), "m2".to_owned()),
         rejoin_named(reader.clone()),
         poll_named(reader.clone()),
-    ]);
-    script
+    ]
 }
 
 /// Helper: checks deliveries with unusual names, many of which resemble each other.

@@ -50,7 +50,7 @@ pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunn
         .and_then(|| check_histories(property, samples, membership_is_safe))
         .and_then(|| membership_corners(property, &membership_is_safe))
         .and_then(|| check_distinct_names(property))
-        .and_then(|| check_departure_burst(property, BURST));
+        .and_then(|| check_departure_burst(property, patient, BURST));
 
     let verdict = require_eventual_delivery(property, verdict);
     require_acknowledge_and_leave(property, verdict)
