@@ -294,7 +294,11 @@ impl Sequence {
             if self.is_calm && !has_dropped_work {
                 self.count("calm students");
 
-                if is_listed {
+                // The best attempt is unknown while the marker has read only one of several answers.
+                let has_unread_answer = self.plan.is_best
+                    && self.lms.has_resubmitted(index)
+                    && outcome.concerns == [RemarkKind::Held, RemarkKind::Unread].into();
+                if is_listed && !has_unread_answer {
                     self.count(LISTED);
                     eprintln!(
                         "{}: {student} is listed: {:?}",

@@ -175,6 +175,11 @@ impl Lms {
         self.set_stage(group, Stage::Submitted);
     }
 
+    /// Returns whether the student's group has handed in several works.
+    pub fn has_resubmitted(&self, student: usize) -> bool {
+        self.groups[self.group_of[student]].works.len() > 1
+    }
+
     /// Returns whether the last work of the student's group lacks an exercise that earlier work had.
     pub fn has_dropped_exercise(&self, student: usize) -> bool {
         let works = &self.groups[self.group_of[student]].works;
