@@ -8,6 +8,7 @@ use std::path::Path;
 
 use nix::fcntl::OFlag;
 
+use crate::windows_paths;
 use moulinette_model::locale::msg;
 use moulinette_model::message::Message;
 
@@ -84,6 +85,11 @@ pub(crate) fn decode_manifest(bytes: &[u8]) -> Result<String, FileError> {
         return Err(FileError::Refused(msg!("files-encoding", line = "1")));
     }
     Ok(String::from_utf8_lossy(bytes).into_owned())
+}
+
+/// Like [`normalize_text`], and also converts the Windows paths with which `code` names other files.
+pub(crate) fn normalize_code(code: &str) -> String {
+    windows_paths::convert(normalize_text(code))
 }
 
 /// Removes the byte order mark, and converts Windows line endings.

@@ -36,6 +36,7 @@ pub mod sources;
 pub mod student_manifest;
 pub mod suppressions;
 mod targets;
+mod windows_paths;
 
 pub use moulinette_course::rust::{cfg, modules, tokens};
 

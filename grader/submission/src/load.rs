@@ -5,7 +5,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use super::archive::strip_archive_extension;
 use super::locate::{self, Folder, Layout};
 use super::sources::note;
 use moulinette_model::exercise::Exercise;
@@ -71,14 +70,18 @@ impl Submission {
     }
 
     /// Returns the note on the only code that may be the work on `exercise`, if that code was left out.
-    /// It is named like a published solution, or is in an archive beside the untouched starter.
+    /// It is named like a published solution, or lies beside the untouched starter.
     pub fn find_set_aside(&self, exercise: &Exercise) -> Option<&Message> {
-        let is_named_solution = |note: &&Message| {
+        let is_about_folder = |note: &&Message| {
             let id = note.args.get("id");
             let is_about_exercise = id.is_some_and(|id| id.text == exercise.id.as_str());
-            note.id.as_deref() == Some("note-set-aside") && is_about_exercise
+            let is_left_out = matches!(
+                note.id.as_deref(),
+                Some("note-set-aside" | "note-work-beside-starter")
+            );
+            is_left_out && is_about_exercise
         };
-        if let Some(note) = self.notes.iter().find(is_named_solution) {
+        if let Some(note) = self.notes.iter().find(is_about_folder) {
             return Some(note);
         }
 
@@ -89,12 +92,8 @@ impl Submission {
             return None;
         }
 
-        let is_in_archive = |finding: &&Finding| {
-            let mut names = finding.file.split('/');
-            [MISPLACED_ENTRY, UNPLACED_FILE].contains(&finding.rule.as_str())
-                && names.any(|name| strip_archive_extension(name).is_some())
-        };
-        let misplaced = sources.findings.iter().find(is_in_archive);
+        let mut findings = sources.findings.iter();
+        let misplaced = findings.find(|it| [MISPLACED_ENTRY, UNPLACED_FILE].contains(&&*it.rule));
         let closed = self.notes.iter().find(|note| is_about_closed_work(note));
         misplaced.map(|finding| &finding.message).or(closed)
     }
@@ -168,6 +167,7 @@ fn read_located(
     let mut layout = locate(wanted)?;
     starters::prefer_packed_work(&mut layout, course, limits)?;
     let mut submission = read_layout(&layout, course, limits)?;
+    starters::note_other_work(&mut submission, &layout, course, limits)?;
 
     // Usually this is the result. The upload is read again only if the course has exactly one
     // exercise, the caller has selected none, and the upload has no folder of any exercise.

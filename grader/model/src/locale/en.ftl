@@ -1005,6 +1005,7 @@ note-other-package = { $exercise }: graded `{ $folder }`, but its Cargo.toml nam
 note-other-crate = { $id }: the code in `{ $folder }` was not graded, because its package or file is named after { $other }; if it is the work on { $id }, put it in a folder named `{ $id }`
 note-set-aside = { $id }: the code in { $folders } was not graded, because it is named like a published solution or an example; if it is the work, move it to `{ $folder }`
 note-published-copy = { $id }: ignored the code in { $folders }, which is named like a published solution or an example
+note-work-beside-starter = { $id }: the chosen folder is the untouched starter, but { $folders } has other code; if that code is the work, put it in place of the starter
 note-chosen-folder = { $exercise }: graded `{ $folder }` and ignored { $others }
 note-renamed-folder = { $exercise }: graded the folder `{ $folder }`
 note-unreadable = cannot read `{ $folder }`: { $reason }

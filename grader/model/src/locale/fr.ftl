@@ -1090,6 +1090,7 @@ note-other-package = { $exercise } : dossier noté : `{ $folder }`, mais son Car
 note-other-crate = { $id } : le code de `{ $folder }` n'a pas été noté, car son paquet ou son fichier porte le nom de { $other } ; s'il s'agit du travail sur { $id }, placez-le dans un dossier nommé `{ $id }`
 note-set-aside = { $id } : le code de { $folders } n'a pas été noté, car son nom est celui d'une solution publiée ou d'un exemple ; s'il s'agit du travail, déplacez-le dans `{ $folder }`
 note-published-copy = { $id } : le code de { $folders } est ignoré, car son nom est celui d'une solution publiée ou d'un exemple
+note-work-beside-starter = { $id } : le dossier retenu ne contient que le code de départ, mais { $folders } contient un autre code ; s'il s'agit du travail, mettez-le à la place du code de départ
 note-chosen-folder = { $exercise } : dossier noté : `{ $folder }` ; ignoré : { $others }
 note-renamed-folder = { $exercise } : dossier noté : `{ $folder }`
 note-unreadable = impossible de lire `{ $folder }` : { $reason }

@@ -16,7 +16,7 @@ use walkdir::{DirEntry, WalkDir};
 
 use super::read::{LoadLimits, LoadOutcome};
 use crate::archive::{self, Budget};
-use crate::file::{normalize_text, read_inside};
+use crate::file::{normalize_code, read_inside};
 use crate::locate::{Folder, Layout, item_name, package_name};
 use crate::sources::{Sources, file_name, note, words};
 use crate::student_manifest::StudentManifest;
@@ -143,21 +143,21 @@ impl<'a> Search<'a> {
                 continue;
             }
 
-            // The starter may have further programs, such as a generator of inputs.
-            if exercise.starter.files.contains_key(&path) && defines_main(&text) {
+            // The starter may have archives, and further programs such as a generator of inputs.
+            let is_archive = text.is_empty();
+            if exercise.starter.files.contains_key(&path) && (is_archive || defines_main(&text)) {
                 continue;
             }
 
             // Find the graded file that the candidate resembles.
             let on_disk = folder.path.join(&path);
-            let original = if text.is_empty() && !path.starts_with("../") {
+            let original = if is_archive {
                 match self.read_archive(&on_disk) {
                     Some(files) => files
                         .iter()
                         .find_map(|(path, text)| find_original(path, text, &graded_texts, entry)),
                     // An archive that cannot be opened may have the work, if nothing else has.
-                    None if archive::is_archive(&on_disk) => is_starter.then_some(entry.as_str()),
-                    None => None,
+                    None => is_starter.then_some(entry.as_str()),
                 }
             } else {
                 find_original(&path, &text, &graded_texts, entry)
@@ -402,7 +402,7 @@ fn read_files(
 }
 
 /// Returns whether to visit a directory entry when looking for ungraded copies of a student's
-/// source files. Hidden files and the folders of [`OTHER_TARGETS`], such as `tests`, are skipped.
+/// source files. Hidden files and build output are skipped.
 /// If `package` gives the name of the student's Cargo package, the folders of other Cargo packages
 /// are skipped too.
 fn is_searched(root: &Path, entry: &DirEntry, package: Option<&str>) -> bool {
@@ -410,16 +410,14 @@ fn is_searched(root: &Path, entry: &DirEntry, package: Option<&str>) -> bool {
         return true;
     }
 
-    let name = entry.file_name().to_string_lossy();
-    let is_skipped =
-        clutter::is_hidden_or_generated(root, entry.path()) || OTHER_TARGETS.contains(&&*name);
+    let is_skipped = clutter::is_hidden_or_generated(root, entry.path());
     let is_other_package = entry.file_type().is_dir()
         && package.is_some_and(|own| package_name(entry.path()).is_some_and(|name| name != own));
     !is_skipped && !is_other_package
 }
 
 /// Returns the path below `folder` and the text of a directory `entry`, if the entry is a readable
-/// Rust file or an archive. The text of an archive is empty.
+/// Rust file outside the [`OTHER_TARGETS`], or an archive. The text of an archive is empty.
 fn read_entry(folder: &Path, entry: &DirEntry, limits: &LoadLimits) -> Option<(String, String)> {
     let path = entry.path().strip_prefix(folder).ok()?.to_str()?;
     if !entry.file_type().is_file() || path.contains(char::is_control) {
@@ -432,11 +430,17 @@ fn read_entry(folder: &Path, entry: &DirEntry, limits: &LoadLimits) -> Option<(S
     // `lib.rs.txt` counts too.
     let name = entry.file_name().to_str()?.to_lowercase();
     let is_rust = name.split('.').skip(1).any(|extension| extension == "rs");
-    if !is_rust {
+    let is_of_other_target = path.split('/').any(|it| OTHER_TARGETS.contains(&it));
+    if !is_rust || is_of_other_target {
         return None;
     }
 
     let bytes = read_inside(&folder.canonicalize().ok()?, path, limits.file_bytes).ok()?;
-    let text = normalize_text(&String::from_utf8_lossy(&bytes));
-    Some((path.to_owned(), text))
+    let text = normalize_code(&String::from_utf8_lossy(&bytes));
+
+    // A compressed file, such as `lib.rs.gz`, is like an archive that cannot be opened.
+    if text.contains('\0') {
+        return Some((path.to_owned(), String::new()));
+    }
+    (!text.is_empty()).then(|| (path.to_owned(), text))
 }

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use super::is_untouched_starter;
 use super::read::{LoadLimits, LoadOutcome, note_build_script, report_unreadable_manifest};
 use crate::completion::is_outside_build;
-use crate::file::{decode, decode_manifest, normalize_text};
+use crate::file::{decode, decode_manifest, normalize_code};
 use crate::locate::{self, Folder, LoadError};
 use crate::sources::{Sources, file_name, note};
 use crate::{student_manifest, targets};
@@ -112,7 +112,7 @@ pub(super) fn read(
 fn find_build_script<'f>(files: &'f [File], places: &[Place]) -> Option<&'f [u8]> {
     let (script, _) = files.iter().zip(places).find(|(file, place)| match place {
         Place::At(path) => path == BUILD_SCRIPT,
-        Place::AnyOf(_) | Place::Unknown => file.path == BUILD_SCRIPT,
+        Place::AnyOf(_) | Place::Unknown => file.path.eq_ignore_ascii_case(BUILD_SCRIPT),
     })?;
     script.contents.as_deref().ok()
 }
@@ -430,7 +430,7 @@ fn add(sources: &mut Sources, path: &str, file: &File) {
     } else {
         match decode(bytes) {
             Ok(text) => {
-                sources.files.insert(path, normalize_text(text));
+                sources.files.insert(path, normalize_code(text));
             }
             Err(error) => {
                 sources.skipped.insert(path, error.into_message());

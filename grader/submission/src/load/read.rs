@@ -12,7 +12,9 @@ use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use crate::file::{FileError, decode, decode_manifest, normalize_text, read_inside};
+use crate::file::{
+    FileError, decode, decode_manifest, normalize_code, normalize_text, read_inside,
+};
 use crate::locate::LoadError;
 use crate::sources::{Sources, file_name, note, words};
 use crate::student_manifest::{self, StudentManifest};
@@ -108,7 +110,7 @@ pub(super) fn exercise(
         return reader.finish(|_| LoadOutcome::Malformed(vec![finding]));
     }
 
-    if let Ok(script) = reader.read_file(BUILD_SCRIPT) {
+    if let Ok(script) = reader.read_file(&reader.find_in_any_case(BUILD_SCRIPT)) {
         note_build_script(&mut reader.sources, &script, exercise);
     }
 
@@ -261,6 +263,17 @@ impl<'a> Reader<'a> {
         }
     }
 
+    /// Returns the name of the file that Windows and macOS open for `name`, at the top of the folder.
+    fn find_in_any_case(&self, name: &str) -> String {
+        let entries = fs::read_dir(&self.folder).into_iter().flatten();
+        let names = entries.take(MAX_ENTRIES).flatten().map(|it| it.file_name());
+        let similar = names.filter(|it| it.eq_ignore_ascii_case(name));
+
+        // The exact name comes first.
+        let best = similar.min_by_key(|it| (it != name, it.clone()));
+        best.map_or(name.to_owned(), |it| it.display().to_string())
+    }
+
     /// Reads a file of the exercise, and records a fault of the host.
     fn read_file(&self, path: &str) -> Result<Vec<u8>, FileError> {
         let result = read_inside(&self.folder, path, self.limits.file_bytes);
@@ -273,7 +286,7 @@ impl<'a> Reader<'a> {
     /// Loads the exercise's Cargo.toml, and its workspace's if that affects the build. Fails if the
     /// exercise has a Cargo.toml that cannot be read.
     fn load_manifests(&mut self) -> Result<(), FileError> {
-        match self.read_file(student_manifest::FILE) {
+        match self.read_file(&self.find_in_any_case(student_manifest::FILE)) {
             Ok(bytes) => {
                 let manifest = decode_manifest(&bytes)?;
                 self.load_workspace_and_lockfile(&manifest);
@@ -356,6 +369,7 @@ impl<'a> Reader<'a> {
         let mut listed = self.list("", "");
         let mut visited = HashSet::new();
         loop {
+            self.spellings.add_modules_of_macros(&self.sources.files);
             let mut named = Vec::from_iter(listed.iter().flat_map(|it| self.find_names(it)));
             named.retain(|it| visited.insert(it.path.clone()));
             if named.is_empty() {
@@ -492,18 +506,16 @@ impl<'a> Reader<'a> {
             return Ok(());
         }
 
-        let text = decode(&bytes)?;
-        self.add_words(text);
-        self.spellings.add_code(text);
+        let text = normalize_code(decode(&bytes)?);
+        self.add_words(&text);
+        self.spellings.add_code(&text);
         for line in text.lines() {
             if line.contains('"') {
                 self.quoted_words.extend(words(line).map(str::to_owned));
             }
         }
 
-        self.sources
-            .files
-            .insert(path.to_owned(), normalize_text(text));
+        self.sources.files.insert(path.to_owned(), text);
         Ok(())
     }
 

@@ -378,3 +378,34 @@ fn work_in_another_package_is_reported_only_beside_an_untouched_starter() {
         assert_eq!(advised, folder_to_move, "{graded} beside {other}");
     }
 }
+
+#[test]
+fn work_beside_the_untouched_starter_is_graded_or_set_aside() {
+    let mut course = course();
+    let exercise = course.get_mut(&id("ex00")).expect("an exercise");
+    exercise.starter.files = BTreeMap::from([("src/lib.rs".to_owned(), STARTER.into())]).into();
+    let archive = archive_of(WORK);
+
+    for (path, bytes, is_graded) in [
+        ("ex00 - Copy.tar", &archive[..], true),
+        ("old/ex00.tar", &archive, true),
+        ("ex00/tests/solution.tar", &archive, false),
+        ("ex00/src/lib.rs.gz", b"\x1f\x8b\x08\0\0\0\0\0", false),
+        ("ex00/src/lib (1).rs", WORK.as_bytes(), false),
+        ("ex00 - Copy/src/lib.rs", WORK.as_bytes(), false),
+    ] {
+        let root = TempDir::new().expect("a folder");
+        write(&root, "ex00/Cargo.toml", b"[package]\nname = \"ex00\"\n");
+        write(&root, "ex00/src/lib.rs", STARTER.as_bytes());
+        write(&root, path, bytes);
+
+        let submission = read(root.path(), &course, &[], &[], &LoadLimits::default()).unwrap();
+
+        let LoadOutcome::Received(sources) = &submission.exercises[&id("ex00")] else {
+            panic!("ex00 was not loaded beside {path}");
+        };
+        let set_aside = submission.find_set_aside(&course[&id("ex00")]);
+        assert_eq!(sources.files["src/lib.rs"] == WORK, is_graded, "{path}");
+        assert_eq!(set_aside.is_none(), is_graded, "{path}");
+    }
+}

@@ -37,6 +37,27 @@ fn a_module_is_found_in_any_case_in_any_layout() {
 }
 
 #[test]
+fn a_file_is_found_as_on_windows() {
+    let example = example();
+    let by_macro = "macro_rules! declare { ($name:ident) => { mod $name; } } declare!(util);
+        pub use util::answer;";
+    let by_path = r#"#[path = "parts\\util.rs"] mod util; pub use util::answer;"#;
+    let by_inclusion = r#"include!(r"..\Parts\util.rs");"#;
+
+    for (library, path) in [
+        (by_macro, "src/Util.rs"),
+        (by_path, "src/parts/util.rs"),
+        (by_inclusion, "parts/Util.rs"),
+    ] {
+        let card = example.submit(&[("src/lib.rs", library), (path, ANSWER)]).0;
+        assert_eq!(card["mark"], 100.0, "{library}: {card:#}");
+    }
+
+    let files = [("src/lib.rs", BROKEN), ("Build.rs", "fn main() {}")];
+    assert_eq!(example.submit(&files).0["provisional"], true);
+}
+
+#[test]
 fn work_waits_if_it_may_need_its_build_script() {
     let example = example();
     let included = "include!(concat!(env!(\"OUT_DIR\"), \"/answer.rs\"));";

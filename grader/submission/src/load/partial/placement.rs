@@ -11,6 +11,7 @@ use std::path::Path;
 use super::files::{File, moved_program};
 use crate::cfg::Cfg;
 use crate::completion::is_outside_build;
+use crate::file::normalize_code;
 use crate::modules::{self, parent};
 use crate::sources::{file_name, normalize};
 use moulinette_course::rust::module_files::other_module_file;
@@ -268,7 +269,7 @@ fn quoted_files(files: &[File], places: &[Place]) -> Vec<String> {
     let mut quoted = BTreeSet::new();
     for (file, path) in placed(files, places) {
         // Any text between two quotes on one line may be a path, relative to the file's folder.
-        for text in file.text().split('"') {
+        for text in normalize_code(file.text()).split('"') {
             if !text.contains('\n') {
                 quoted.extend(normalize(&format!("{}{text}", parent(path))));
             }

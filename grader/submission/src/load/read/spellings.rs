@@ -1,6 +1,6 @@
 //! Finds the names under which code looks for a file on Windows and macOS, which ignore case.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use crate::sources::words;
 
@@ -22,8 +22,7 @@ impl Spellings {
         let mut previous = "";
         for word in words(code) {
             if previous == "mod" {
-                self.add(word);
-                self.add(&format!("{word}.rs"));
+                self.add_module(word);
             }
             previous = word;
         }
@@ -34,6 +33,20 @@ impl Spellings {
                 self.add_path(path);
             }
         }
+    }
+
+    /// Adds every word of `files` as a module, if one of their macros declares modules.
+    pub(super) fn add_modules_of_macros(&mut self, files: &BTreeMap<String, String>) {
+        if files.values().any(|code| code.contains("mod $")) {
+            for word in files.values().flat_map(|code| words(code)) {
+                self.add_module(word);
+            }
+        }
+    }
+
+    fn add_module(&mut self, name: &str) {
+        self.add(name);
+        self.add(&format!("{name}.rs"));
     }
 
     /// Adds the name of each part of `path`.
