@@ -35,13 +35,23 @@ pub(crate) fn parse_instant(text: &str) -> Option<Timestamp> {
 /// Parses a time from a roster that has only one reading. A time without an offset is read in `zone`,
 /// and a date alone means the end of that day.
 pub(crate) fn parse(text: &str, zone: &TimeZone) -> Option<Timestamp> {
+    if ends_with_range(text) {
+        return None;
+    }
     if let Some(instant) = parse_instant(text) {
         return Some(instant);
     }
     if let Ok(instant) = Timestamp::strptime(GIT_FORMAT, text) {
         return Some(instant);
     }
-    parse_local(text, zone).or_else(|| parse_with_offset(text))
+    parse_local(text, zone).or_else(|| parse_with_zone(text, zone))
+}
+
+/// Returns whether `text` ends like `19:00-20:00`, which also has the form of a time with an offset.
+fn ends_with_range(text: &str) -> bool {
+    let clock = text.rsplit(' ').next().unwrap_or(text);
+    let times = clock.split('-').map(|it| Time::strptime("%H:%M", it).ok());
+    matches!(Vec::from_iter(times)[..], [Some(start), Some(end)] if start < end)
 }
 
 fn parse_local(text: &str, zone: &TimeZone) -> Option<Timestamp> {
@@ -50,15 +60,25 @@ fn parse_local(text: &str, zone: &TimeZone) -> Option<Timestamp> {
         return zone.to_timestamp(time).ok().filter(|_| is_plausible);
     }
 
-    let written = Written::read(text).filter(|it| it.order != Some(Order::Either))?;
+    let written = Written::read(text).filter(Written::has_one_reading)?;
     to_timestamp(written.date, written.time, zone)
 }
 
-/// Parses a time of day that ends with an offset. An abbreviation such as `CST` may stand for several
-/// zones, and is not read.
-fn parse_with_offset(text: &str) -> Option<Timestamp> {
-    let (local, offset) = text.rsplit_once(' ').filter(|(local, _)| has_hour(local))?;
-    parse_local(local, &TimeZone::fixed(parse_offset(offset)?))
+/// Parses a time of day that ends with an offset, or with the name of a zone.
+///
+/// An abbreviation such as `CST` may stand for several zones, so it must be that of `usual_zone` at
+/// that time.
+fn parse_with_zone(text: &str, usual_zone: &TimeZone) -> Option<Timestamp> {
+    let (local, name) = text.rsplit_once(' ').filter(|(local, _)| has_hour(local))?;
+    if let Some(offset) = parse_offset(name) {
+        return parse_local(local, &TimeZone::fixed(offset));
+    }
+    if name.contains('/') {
+        return parse_local(local, &TimeZone::get(name).ok()?);
+    }
+
+    let time = parse_local(local, usual_zone)?;
+    (usual_zone.to_offset_info(time).abbreviation() == name).then_some(time)
 }
 
 /// Parses an offset such as `UTC`, `GMT+1`, `+0100` or `+01:00`.
@@ -181,6 +201,11 @@ mod tests {
             ("01/02/2027 6:00 PM", None),
             ("1-2-2027", None),
             ("26-12-30", None),
+            ("26/12/30", None),
+            ("19/12/26", Some("2026-12-19T23:59:59Z")),
+            ("2027-01-02 19:00-20:00", None),
+            ("2027-01-02 19:00-08:00", Some("2027-01-03T03:00Z")),
+            ("2027-01-02 19:00 Europe/Paris", Some("2027-01-02T18:00Z")),
             ("01.03.2027 5:00 PM", None),
             ("27/01/05 12:00", None),
             ("1899-12-30 18:00", None),
@@ -204,10 +229,21 @@ mod tests {
     }
 
     #[test]
+    fn an_abbreviation_must_be_that_of_the_course() {
+        let paris = TimeZone::get("Europe/Paris").unwrap();
+
+        let expected = "2027-01-06T10:00Z".parse().ok();
+        assert_eq!(parse("2027-01-06 11:00 CET", &paris), expected);
+        assert_eq!(parse("2027-01-06 11:00 EST", &paris), None);
+        assert_eq!(parse("2027-07-06 11:00 CET", &paris), None);
+    }
+
+    #[test]
     fn a_french_date_starts_with_the_day() {
         for (text, expected) in [
             ("02/01/2027 18:00", Some("2027-01-02T18:00Z")),
             ("02/01/27 18:00", Some("2027-01-02T18:00Z")),
+            ("30/12/26 18:00", Some("2026-12-30T18:00Z")),
             ("2/1/2027 9:05:30", Some("2027-01-02T09:05:30Z")),
             ("02/01/2027 à 18h30", Some("2027-01-02T18:30Z")),
             ("02/01/2027 18h", Some("2027-01-02T18:00Z")),

@@ -67,6 +67,7 @@ remark-later-without-time = the upload has no submission time although others ha
 remark-no-hour = the roster gives { $date } without an hour, and the hour decides the late deduction; add the hour
 remark-before-release = the submission time is earlier than the release on { $date }; check that the roster is this assignment's
 remark-shared-number = { $ids } have the same number in the LMS, { $number }; if they are one person, give a roster with one line for that person, and name all uploads in its `upload` column
+remark-large-team = team { $team } has { $count } members, who share their work and their mark; if they are no team, correct the roster
 remark-team-in-groups = team { $team } has members in the groups { $groups }; if each group has a team of that name, give the teams different names in the roster
 
 ## Compilation and crates

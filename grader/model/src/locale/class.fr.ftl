@@ -67,6 +67,7 @@ remark-later-without-time = le dépôt n'a pas d'heure alors que d'autres en ont
 remark-no-hour = la liste donne le { $date } sans heure, or la pénalité de retard dépend de l'heure ; ajoutez l'heure
 remark-before-release = la date de remise précède la publication du devoir, le { $date } ; vérifiez que la liste est bien celle de ce devoir
 remark-shared-number = { $ids } ont le même numéro sur la plateforme, { $number } ; s'il s'agit d'une seule personne, donnez une liste où elle a une seule ligne, et nommez tous ses dépôts dans la colonne `upload`
+remark-large-team = l'équipe { $team } a { $count } membres, qui partagent leur travail et leur note ; s'ils ne forment pas une équipe, modifiez la liste
 remark-team-in-groups = l'équipe { $team } a des membres dans les groupes { $groups } ; si chaque groupe a une équipe de ce nom, donnez des noms différents aux équipes dans la liste
 
 ## Compilation and crates

@@ -13,8 +13,12 @@ const LEAST_ROUNDED: f64 = 1e15;
 const SECONDS_PER_DAY: f64 = 86_400.0;
 
 /// The parts of a number format that change the text of a cell.
-#[derive(Debug, Clone, Copy, Default)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct Format {
+    /// The letters before the number: `B` shows the number 1 as the team `B1`.
+    prefix: String,
+    /// The least number of decimals of a fraction: 2 shows the number 1.1 as the team `1.10`.
+    decimals: usize,
     /// The least number of digits: 5 shows the number 123 as the ID `00123`.
     digits: usize,
     /// Whether a date shows its time of day, which tells midnight from a date alone.
@@ -28,25 +32,44 @@ impl Format {
         let first_section = code.split(';').next().unwrap_or(code);
         let symbols = String::from_iter(first_section.split(['"', '[', ']']).step_by(2));
 
-        let is_zeros = symbols.bytes().all(|it| it == b'0');
+        let has_time = symbols.contains(['h', 'H']);
+
+        // The digits of a format look like those of the text that it shows.
+        let start = first_section.find(['0', '#']).unwrap_or(0);
+        let (prefix, number) = first_section.split_at(start);
+        let is_literal = prefix.starts_with(['"', '\\']);
+        let prefix = prefix.replace(['"', '\\'], "");
+        let shown = if is_literal { prefix + number } else { symbols };
         Self {
-            digits: if is_zeros { symbols.len() } else { 0 },
-            has_time: symbols.contains(['h', 'H']),
+            has_time,
+            ..Self::of_text(&shown)
         }
     }
 
     /// Reads the `text` that a cell shows, such as `00123` or `03/01/2027 00h00`.
     pub(super) fn of_text(text: &str) -> Self {
-        let is_digits = text.bytes().all(|it| it.is_ascii_digit());
-        Self {
-            digits: if is_digits { text.len() } else { 0 },
+        let mut format = Self {
             has_time: [":", "0h", "0 h", " AM"].iter().any(|it| text.contains(it)),
+            ..Self::default()
+        };
+
+        let start = text.find(|it: char| it.is_ascii_digit()).unwrap_or(0);
+        let (prefix, number) = text.split_at(start);
+        let (whole, fraction) = number.split_once(['.', ',']).unwrap_or((number, ""));
+        let is_digits = |text: &str| text.bytes().all(|it| it.is_ascii_digit());
+        let is_name = prefix.is_empty() || prefix.starts_with(char::is_alphabetic);
+
+        if is_name && is_digits(whole) && is_digits(fraction) {
+            format.prefix = prefix.to_owned();
+            format.digits = whole.len();
+            format.decimals = fraction.len();
         }
+        format
     }
 }
 
 /// Returns the text of a cell that has this `value` and `format`.
-pub(super) fn show(value: &Data, format: Format) -> String {
+pub(super) fn show(value: &Data, format: &Format) -> String {
     match value {
         Data::Empty => String::new(),
         Data::String(text) | Data::DurationIso(text) => text.clone(),
@@ -85,18 +108,25 @@ pub(super) fn is_error_value(text: &str) -> bool {
     is_not_available || (is_in_capitals && name.ends_with(['!', '?']))
 }
 
-fn show_number(number: f64, format: Format) -> String {
+fn show_number(number: f64, format: &Format) -> String {
     if number.abs() >= LEAST_ROUNDED {
         return format!("{number:E}").replace('E', "E+");
     }
 
     // A formula may store 3 as 2.9999999999999996.
     let rounded: f64 = format!("{number:.14e}").parse().unwrap_or(number);
-    format!("{rounded:0width$}", width = format.digits)
+    let text = format!("{rounded:0width$}", width = format.digits);
+
+    // A format adds zeros here, but hides no digit.
+    let prefix = &format.prefix;
+    match text.split_once('.') {
+        Some((whole, fraction)) => format!("{prefix}{whole}.{fraction:0<0$}", format.decimals),
+        None => format!("{prefix}{text}"),
+    }
 }
 
 /// Returns the text of a number of days that is shown as a date, a time of day or a duration.
-fn show_serial(serial: &ExcelDateTime, format: Format) -> String {
+fn show_serial(serial: &ExcelDateTime, format: &Format) -> String {
     let days = serial.as_f64();
     if serial.is_duration() || days < 1.0 {
         let seconds = (days * SECONDS_PER_DAY).round() as i64;
@@ -113,7 +143,7 @@ fn show_serial(serial: &ExcelDateTime, format: Format) -> String {
 }
 
 /// Returns `time` as `2027-01-31 23:59:00`, or as `2027-01-31` if the cell is a date alone.
-fn show_time(time: DateTime, format: Format) -> String {
+fn show_time(time: DateTime, format: &Format) -> String {
     // A computed 18:00 may be stored as 17:59:59.999.
     let time = time.round(Unit::Second).unwrap_or(time);
     if time.time() == Time::midnight() && !format.has_time {

@@ -134,7 +134,7 @@ fn show_cell(tag: &BytesStart<'_>, shown: Option<String>) -> String {
         _ => read("office:string-value").map(Data::String),
     };
     match value {
-        Some(value) => show(&value, Format::of_text(&shown)),
+        Some(value) => show(&value, &Format::of_text(&shown)),
         None => shown,
     }
 }

@@ -52,8 +52,8 @@ pub(super) fn read(bytes: &[u8]) -> Result<Vec<Grid>, SheetError> {
         let (first_row, first_column) = values.start().unwrap_or_default();
         for (row, column, value) in values.used_cells() {
             let position = (first_row + row as u32, first_column + column as u32);
-            let format = formats.get(&position).copied().unwrap_or_default();
-            grid.insert(position, show(value, format))?;
+            let format = formats.get(&position).cloned().unwrap_or_default();
+            grid.insert(position, show(value, &format))?;
         }
         grids.push(grid);
     }
@@ -96,7 +96,7 @@ impl<'s> Globals<'s> {
             }
         }
 
-        let look_up = |index| formats.get(index).copied().unwrap_or_default();
+        let look_up = |index| formats.get(index).cloned().unwrap_or_default();
         let styles = style_formats.iter().map(look_up).collect();
         Self { sheets, styles }
     }
@@ -116,7 +116,7 @@ impl<'s> Globals<'s> {
             };
 
             for (column, style) in (u32::from(first_column)..).zip(styles) {
-                let format = self.styles.get(usize::from(style)).copied();
+                let format = self.styles.get(usize::from(style)).cloned();
                 formats.insert((u32::from(row), column), format.unwrap_or_default());
             }
         }

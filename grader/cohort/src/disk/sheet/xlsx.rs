@@ -39,7 +39,7 @@ fn read_values(workbook: &mut Xlsx<Cursor<&[u8]>>, grid: &mut Grid) -> Result<()
         let value = Data::from(cell.get_value().clone());
         grid.insert(
             cell.get_position(),
-            show(&value, format.unwrap_or_default()),
+            show(&value, &format.unwrap_or_default()),
         )?;
     }
     Ok(())

@@ -52,9 +52,15 @@ pub(super) struct Written {
     pub(super) order: Option<Order>,
     /// Whether a number of the date has one digit, or the time has `AM` or `PM`.
     pub(super) has_english_style: bool,
+    /// Whether the date is also another one with the year first, as `26/12/30` is.
+    may_start_with_year: bool,
 }
 
 impl Written {
+    pub(super) fn has_one_reading(&self) -> bool {
+        self.order != Some(Order::Either) && !self.may_start_with_year
+    }
+
     pub(super) fn read(text: &str) -> Option<Self> {
         let plain = deunicode::deunicode(text).to_lowercase().replace(',', " ");
         let words = Vec::from_iter(plain.split_whitespace().filter(|word| *word != "le"));
@@ -89,11 +95,15 @@ impl Written {
         let separator = separator.map(|it| if it == '.' && has_meridiem { '/' } else { it });
         let (date, order) = read_date(parts, separator)?;
 
+        let [first, second, third] = parts;
+        let with_year_first = make_date(first, second, third).filter(|_| order.is_some());
+
         Some(Self {
             date,
             time,
             order,
             has_english_style: has_meridiem || parts.iter().any(|it| it.len() == 1),
+            may_start_with_year: with_year_first.is_some_and(|other| other != date),
         })
     }
 }

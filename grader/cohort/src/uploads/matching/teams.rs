@@ -10,6 +10,9 @@ use crate::uploads::roster::Line;
 use crate::{Attempt, Remark, RemarkKind, Student};
 use moulinette_model::locale::msg;
 
+/// The most members of a team that raise no doubt.
+const MAX_USUAL_MEMBERS: usize = 6;
+
 /// Sets each student's attempts to their own uploads and those of their team. A member without a
 /// submission time gets the team's latest time.
 ///
@@ -31,7 +34,7 @@ pub(super) fn give_attempts(
     for (team, members) in members_by_team(lines) {
         let attempts = team_attempts(&members, own_uploads, students);
         let team_time = latest_time(&members, students);
-        let doubt = review_groups(team, &members, lines);
+        let doubt = review_groups(team, &members, lines).or_else(|| review_size(team, &members));
 
         for member in members {
             if !lines[member].upload.is_empty() {
@@ -54,6 +57,14 @@ pub(super) fn give_attempts(
             }
         }
     }
+}
+
+/// Returns a remark if `team` has so many `members` that its name may mean something else, such as a
+/// tutorial group, or "yes" in any language.
+fn review_size(team: &str, members: &[usize]) -> Option<Remark> {
+    let count = members.len().to_string();
+    let text = msg!("remark-large-team", team = team, count = count);
+    (members.len() > MAX_USUAL_MEMBERS).then(|| Remark::new(RemarkKind::Identity, text))
 }
 
 /// Returns a remark if the `members` of `team` are in several tutorial groups, each of which may

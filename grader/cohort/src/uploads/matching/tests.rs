@@ -367,3 +367,18 @@ fn one_number_with_two_names_is_a_doubt_about_both() {
     );
     assert_eq!(doubts, [true, true, false]);
 }
+
+#[test]
+fn a_large_team_is_a_doubt_in_any_language() {
+    for (count, is_doubt) in [(6, false), (7, true)] {
+        let lines = String::from_iter((0..count).map(|number| format!("s{number},tak\n")));
+        let uploads = [upload(Platform::Folders, "s0")];
+
+        let students = students(&uploads, Some(&roster(&format!("id,team\n{lines}"))));
+
+        assert_eq!(students.len(), count);
+        for student in students {
+            assert_eq!(student.has_concern(RemarkKind::Identity), is_doubt);
+        }
+    }
+}

@@ -8,7 +8,7 @@ use jiff::tz::TimeZone;
 use super::columns::{Column, Columns};
 use super::{Line, RosterError};
 use crate::disk::sheet::Sheet;
-use crate::disk::time;
+use crate::disk::time::{self, Order};
 use crate::uploads::git::Address;
 use crate::uploads::worksheet_wording::{Stage, Status, UnreadableStatus};
 use crate::{Platform, Student, StudentId};
@@ -40,10 +40,14 @@ pub enum LineError {
     )]
     FrenchTime { heading: String, text: String },
     #[error(
-        "`{text}` in the column `{heading}` may start with the day or the month; write it like \
+        "`{text}` in the column `{heading}` may start with the day or the {other}; write it like \
          `2027-01-31 23:59`, or use French headings such as `nom`, under which the day comes first"
     )]
-    AmbiguousDate { heading: String, text: String },
+    AmbiguousDate {
+        heading: String,
+        text: String,
+        other: &'static str,
+    },
     #[error(
         "`{text}` in the column `{heading}` may start with the month, as an English spreadsheet \
          writes it; write it like `2027-01-31 23:59` or `02/01/2027 23:59`, with the day first"
@@ -347,7 +351,15 @@ impl Cells<'_> {
         let text = text.to_owned();
         match day_first {
             Some(time) if self.columns.is_french => Ok(Some(time)),
-            Some(_) => Err(LineError::AmbiguousDate { heading, text }),
+            Some(_) => {
+                let has_two_orders = time::find_order(&text) == Some(Order::Either);
+                let other = if has_two_orders { "month" } else { "year" };
+                Err(LineError::AmbiguousDate {
+                    heading,
+                    text,
+                    other,
+                })
+            }
             None if self.columns.is_french => Err(LineError::FrenchTime { heading, text }),
             None => Err(LineError::Time { heading, text }),
         }

@@ -186,6 +186,7 @@ fn a_cell_that_does_not_fit_its_column_is_refused() {
             "nom;binôme\nAda;non\nBob;Oui",
             "line 3: `Oui` in the column",
         ),
+        ("id,due\n1,26/12/30", "may start with the day or the year"),
         ("id,team\n1,red\n2,TRUE", "a yes or a no"),
         ("id,team\n1,✔️", "a yes or a no"),
         ("id,team\n1,\"Yes, with Ada\"", "a yes or a no"),

@@ -69,7 +69,11 @@ fn lines() -> impl Strategy<Value = Vec<Cell>> {
     vec![
         mostly((1..9999_u32).prop_map(Cell::Padded)),
         mostly(texts(&["Léa Example", "Sam O'Example", "李 Example"])),
-        mostly(texts(&["", "red", "R&D", "no"])),
+        mostly(prop_oneof![
+            texts(&["", "red", "R&D", "no"]),
+            (1..200_u32).prop_map(Cell::Lettered),
+            (11..20_u32).prop_map(Cell::Tenths),
+        ]),
         mostly(prop_oneof![blank(), times()]),
         mostly(prop_oneof![blank(), days]),
         mostly(prop_oneof![blank(), times()]),

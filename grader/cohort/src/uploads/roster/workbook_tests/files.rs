@@ -11,13 +11,15 @@ use crate::disk::sheet::name_column;
 pub(super) const ERRORS: [(&str, u8); 3] = [("#REF!", 0x17), ("#N/A", 0x2a), ("#DIV/0!", 0x07)];
 
 /// The number formats, in the order of [`Cell::to_number`].
-const FORMATS: [&str; 6] = [
+const FORMATS: [&str; 8] = [
     "General",
     "00000",
     "dd/mm/yyyy",
     "dd/mm/yyyy hh:mm:ss",
     "hh:mm:ss",
     "[hh]:mm:ss",
+    "\"B-\"00",
+    "0.00",
 ];
 /// The index that a file gives to its first own number format.
 const FIRST_FORMAT: u16 = 164;
@@ -28,6 +30,10 @@ pub(super) enum Cell {
     Number(f64),
     /// A number that is shown with five digits.
     Padded(u32),
+    /// A number that is shown after a letter.
+    Lettered(u32),
+    /// A number of tenths that is shown with two decimals.
+    Tenths(u32),
     Bool(bool),
     /// A midnight that is shown as a date alone.
     Date(DateTime),
@@ -46,6 +52,8 @@ impl Cell {
             Self::Text(text) | Self::Error((text, _)) => text.to_owned(),
             Self::Number(number) => number.to_string(),
             Self::Padded(number) => format!("{number:05}"),
+            Self::Lettered(number) => format!("B-{number:02}"),
+            Self::Tenths(tenths) => format!("{}.{}0", tenths / 10, tenths % 10),
             Self::Bool(value) => value.to_string().to_uppercase(),
             Self::Date(time) => time.date().to_string(),
             Self::Time(time) => time.strftime("%F %T").to_string(),
@@ -67,6 +75,8 @@ impl Cell {
             Self::Time(time) => (days(time), 3),
             Self::HourOfDay(hours) => (f64::from(hours) / 24.0, 4),
             Self::Hours(hours) => (f64::from(hours) / 24.0, 5),
+            Self::Lettered(number) => (number.into(), 6),
+            Self::Tenths(tenths) => (f64::from(tenths) / 10.0, 7),
             other => panic!("{other:?} is no number"),
         }
     }
@@ -94,7 +104,7 @@ impl Cell {
         };
         let attributes = match self {
             Self::Text(_) => "office:value-type='string'".to_owned(),
-            Self::Number(_) | Self::Padded(_) => {
+            Self::Number(_) | Self::Padded(_) | Self::Lettered(_) | Self::Tenths(_) => {
                 typed("float", "value", self.to_number().0.to_string())
             }
             // LibreOffice has both forms.
