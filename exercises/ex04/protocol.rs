@@ -20,9 +20,8 @@ pub const SELF: Peer = 0;
 pub const INTERVAL: u64 = 10_000;
 
 /// The probe interval of scripts that wait for a timeout, in milliseconds. If the submission reads
-/// the real clock, the driver lets these intervals pass in real time too. If its suspicions end
-/// without that clock, the driver stretches the intervals to a second, as in a real cluster.
-pub const SHORT_INTERVAL: u64 = 5;
+/// the real clock, the driver lets these intervals pass on that clock too.
+pub const SHORT_INTERVAL: u64 = 1000;
 
 /// The number of probe timeouts that fit in a probe interval.
 pub const TIMEOUTS_PER_INTERVAL: u64 = 5;
@@ -141,8 +140,6 @@ pub struct Config {
     pub retention: u16,
     /// Whether timers run only in a script that has the step `enable_timers`.
     pub has_optional_timers: bool,
-    /// Whether the script waits for a dead member to be forgotten, so that no interval is stretched.
-    pub awaits_retention: bool,
 }
 
 impl Default for Config {
@@ -155,7 +152,6 @@ impl Default for Config {
             piggyback: 10,
             retention: 60_000,
             has_optional_timers: false,
-            awaits_retention: false,
         }
     }
 }

@@ -1,19 +1,16 @@
-//! Virtual time, with which real time keeps up if the submission needs that.
+//! Virtual time, with which the standard library's clocks keep up if the submission needs that.
 
+use runner::std_hooks::set_clock_paused;
 use std::time::Duration;
 
-use ex04_protocol::{Config, SHORT_INTERVAL};
-
-/// The factor that turns the short interval into the default `probe_interval`, one second.
-const STRETCH: u64 = 1000 / SHORT_INTERVAL;
+/// The longest sleep that a runner skips, in milliseconds.
+const LONGEST_SLEEP: usize = 10_000;
 
 /// The time of a script, in milliseconds.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Clock {
     pub(super) now: u64,
     pub(super) sleeps: bool,
-    /// Whether a millisecond of the script lasts [`STRETCH`] milliseconds for the member.
-    pub(super) is_stretched: bool,
     /// Otherwise a new timer replaces the running timer of the same name.
     pub(super) fires_every_timer: bool,
     /// Whether no timer is started, so that `handle_timer` is never called.
@@ -21,27 +18,19 @@ pub(super) struct Clock {
 }
 
 impl Clock {
-    fn scale(&self) -> u64 {
-        if self.is_stretched { STRETCH } else { 1 }
-    }
-
-    /// Returns `config` in the member's time.
-    pub(super) fn scaled(&self, config: Config) -> Config {
-        Config {
-            interval: config.interval * self.scale(),
-            ..config
-        }
-    }
-
     /// Returns the time at which a timer expires. Rounding up keeps the timer from being early.
     pub(super) fn deadline(&self, delay: Duration) -> u64 {
-        let nanos_per_ms = 1_000_000 * u128::from(self.scale());
-        self.now + delay.as_nanos().div_ceil(nanos_per_ms) as u64
+        self.now + delay.as_nanos().div_ceil(1_000_000) as u64
     }
 
     pub(super) fn advance_to(&mut self, time: u64) {
         if self.sleeps {
-            std::thread::sleep(Duration::from_millis(time - self.now));
+            // In a runner, these sleeps only advance the clocks. A replayed test really waits.
+            let _paused = set_clock_paused(true);
+            for start in (self.now..time).step_by(LONGEST_SLEEP) {
+                let end = time.min(start + LONGEST_SLEEP as u64);
+                std::thread::sleep(Duration::from_millis(end - start));
+            }
         }
         self.now = time;
     }

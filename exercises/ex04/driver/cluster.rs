@@ -64,7 +64,7 @@ impl Cluster {
     fn add_node(&mut self) -> Peer {
         let peer = self.nodes.len() as Peer;
         self.nodes.push(Node {
-            protocol: GossipProtocol::new(id(peer), address(peer), to_config(self.clock.scaled(self.config))),
+            protocol: GossipProtocol::new(id(peer), address(peer), to_config(self.config)),
             metadata: BTreeMap::new(),
             version: 0,
             timers: Timers::default(),

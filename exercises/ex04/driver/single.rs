@@ -84,7 +84,7 @@ fn summarize_all(updates: Vec<MemberUpdate>) -> Vec<Update> {
 impl Single {
     pub(super) fn new(config: Config, clock: Clock) -> Self {
         Self {
-            node: GossipProtocol::new(id(SELF), address(SELF), to_config(clock.scaled(config))),
+            node: GossipProtocol::new(id(SELF), address(SELF), to_config(config)),
             config,
             clock,
             timers: Timers::default(),
@@ -297,22 +297,12 @@ pub(super) fn choose_clock(config: Config) -> Clock {
     }
 
     let keeps_suspect = |incarnations| run_trial(incarnations).iter().any(|it| it.state == State::Suspect);
-    let mut clock = *CHOSEN.get_or_init(|| {
-        let peers = run_trial(1);
-        let is_active = |peer: &&Update| matches!(peer.state, State::Alive | State::Suspect);
-        Clock {
-            now: 0,
-            sleeps: peers.len() > 1,
-            is_stretched: peers.iter().filter(is_active).count() <= 1,
-            fires_every_timer: keeps_suspect(2) && !keeps_suspect(1),
-            discards_timers: false,
-        }
-    });
-
-    // A member may end its suspicions by timers, and yet measure the retention on the real clock.
-    clock.is_stretched &= !config.awaits_retention;
-    clock.sleeps &= !clock.is_stretched;
-    clock
+    *CHOSEN.get_or_init(|| Clock {
+        now: 0,
+        sleeps: run_trial(1).len() > 1,
+        fires_every_timer: keeps_suspect(2) && !keeps_suspect(1),
+        discards_timers: false,
+    })
 }
 
 /// Fires the timers of probes, suspicions and retention in a trial run. Panics if the submission does.

@@ -133,7 +133,6 @@ fn forgotten_members_leave_traces(retention: u16) -> Scenario {
     Scenario::configured(PEERS, |config| {
         config.interval = SHORT_INTERVAL;
         config.retention = retention;
-        config.awaits_retention = true;
 
         // A member may keep the dead until it has gossiped their deaths, so these all fit into one `Gossip`.
         config.piggyback = 2 * PEERS;

@@ -16,7 +16,6 @@ pub fn dead_members_are_removed_after_dead_retention(property: &mut PropertyRunn
             let start = Scenario::configured(2, |config| {
                 config.interval = SHORT_INTERVAL;
                 config.retention = retention;
-                config.awaits_retention = true;
             });
             scenarios.push(
                 start
