@@ -32,14 +32,16 @@ fn address_text(port: Port) -> String {
     format!("{}:{port}", host_name(port).unwrap_or("127.0.0.1"))
 }
 
-/// Returns a plain name, such as `malo`. It has one syllable for each digit of `user`, because a
+/// Returns a plain name, such as `Malo`. It has one syllable for each digit of `user`, because a
 /// service may refuse a name with digits.
 #[must_use]
 pub fn name(user: UserNumber) -> String {
     const SYLLABLES: [&str; 10] = ["ma", "ri", "na", "lo", "te", "su", "vi", "ka", "do", "be"];
 
     let syllable = |digit: u8| SYLLABLES[usize::from(digit - b'0')];
-    format!("{user:02}").bytes().map(syllable).collect()
+    let mut name: String = format!("{user:02}").bytes().map(syllable).collect();
+    name[..1].make_ascii_uppercase();
+    name
 }
 
 /// Returns a plain e-mail, such as `e3@example.com`.

@@ -31,7 +31,7 @@ pub fn keeps_users(case: &Case<'_, Script>) -> Result<(), Violation> {
 }
 
 /// Like [`keeps_users`], but neither a well-formed user nor a concurrent call may be refused,
-/// and a name and an e-mail keep their case.
+/// and a new user has the name and the e-mail of the request.
 pub fn keeps_users_and_refuses_nothing(case: &Case<'_, Script>) -> Result<(), Violation> {
     keeps_users(case)?;
 
@@ -94,7 +94,7 @@ impl Model {
             _ => return None,
         };
 
-        let (other, _) = users.0.iter().rfind(|(other, data)| other != user && data == found)?;
+        let (other, _) = users.all.iter().rfind(|(other, data)| other != user && data == found)?;
         Some(format!("Ok({found:?}): the data of u{other}, with the ID of u{user}"))
     }
 
@@ -131,8 +131,11 @@ impl Model {
                 Ok(())
             }
             (Step::serve { port, users } | Step::serve_among_others { port, users, .. }, _) => {
-                let users = users.iter().map(|&user| (user, plain(user)));
-                self.servers.insert(*port, Users(users.collect()));
+                let users = Users {
+                    all: users.iter().map(|&user| (user, plain(user))).collect(),
+                    has_unseen_names: true,
+                };
+                self.servers.insert(*port, users);
                 Ok(())
             }
             (Step::client_get { port, user }, Response::client_get(Returned(answer))) => {
@@ -154,62 +157,61 @@ impl Model {
     }
 }
 
-/// The users of one service, in order of creation.
+/// The users of one service.
 #[derive(Default)]
-struct Users(Vec<(UserNumber, UserView)>);
+struct Users {
+    /// The users in order of creation.
+    all: Vec<(UserNumber, UserView)>,
+    /// Whether the script has not seen the creations, which may have changed the case of the names.
+    has_unseen_names: bool,
+}
 
 impl Users {
     /// Checks the `answer` to a creation, and records the new user if there is one.
     fn create(&mut self, number: UserNumber, mut user: UserView, answer: &Answer) -> Checked {
         let resembles = |other: &UserView| other.name == user.name || other.email == user.email;
-        let is_repeated = self.0.iter().any(|(_, other)| resembles(other));
+        let is_repeated = self.all.iter().any(|(_, other)| resembles(other));
         if answer.is_err() && (is_repeated || !is_plain(&user)) {
             return Ok(());
         }
 
-        // A service that returns a field in another case has created that user, and must keep it.
-        if let Ok(created) = answer
-            && created.name.to_lowercase() == user.name.to_lowercase()
-        {
-            user.name.clone_from(&created.name);
-        }
-        if let Ok(created) = answer
-            && created.email.to_lowercase() == user.email.to_lowercase()
-        {
-            user.email.clone_from(&created.email);
-        }
-
-        // The statement leaves open a repeated e-mail, so a service may return the user who has it.
-        if let Ok(created) = answer
-            && created.email == user.email
-            && self.0.iter().any(|(_, other)| other == created)
-        {
-            user.name.clone_from(&created.name);
-        }
-
-        // The statement leaves open an e-mail with white space, so a service may trim it.
-        if let Ok(created) = answer
-            && user.email.contains(char::is_whitespace)
-        {
-            user.email.clone_from(&created.email);
+        // A service may tidy an unusual user, or answer a repeated one with the user that it has. It
+        // has then created the user that it returns, and must keep that one.
+        if let Ok(created) = answer {
+            let may_differ = is_repeated || !is_plain(&user);
+            if may_differ || created.name.eq_ignore_ascii_case(&user.name) {
+                user.name.clone_from(&created.name);
+            }
+            if may_differ {
+                user.email.clone_from(&created.email);
+            }
         }
 
         require_user(answer, &user)?;
-        self.0.push((number, user));
+        self.all.push((number, user));
         Ok(())
     }
 
     /// Checks the `answer` to a lookup of the user with this `number`.
     fn get(&self, number: UserNumber, answer: &Answer) -> Checked {
-        match self.0.iter().rfind(|(other, _)| *other == number) {
-            Some((_, user)) => require_user(answer, user),
+        match self.all.iter().rfind(|(other, _)| *other == number) {
+            Some((_, user)) => {
+                let mut expected = user.clone();
+                if let Ok(found) = answer
+                    && self.has_unseen_names
+                    && found.name.eq_ignore_ascii_case(&user.name)
+                {
+                    expected.name.clone_from(&found.name);
+                }
+                require_user(answer, &expected)
+            }
             None => self.get_any_id(answer),
         }
     }
 
     /// Checks the `answer` to a lookup of a text, which may happen to be the ID of a user here.
     fn get_any_id(&self, answer: &Answer) -> Checked {
-        let is_own_user = self.0.iter().any(|(_, user)| answer.as_ref() == Ok(user));
+        let is_own_user = self.all.iter().any(|(_, user)| answer.as_ref() == Ok(user));
         if answer.is_ok() && !is_own_user {
             return Err("Err(..), because no user there has this ID".to_owned());
         }
