@@ -122,6 +122,8 @@ pub enum RequestKind {
     BuildScript,
     /// A feature that the grader's compiler calls unstable, and that a later release may have.
     LaterRust,
+    /// Another operating system or processor, for which the student has written code.
+    OtherPlatform,
 }
 
 /// A crate that a submission needs and its exercise lacks. Written as `uuid@1+serde+v4`.
@@ -149,6 +151,8 @@ impl CrateRequest {
     pub const SCRIPT: &str = "script";
     /// The version of a request of the kind [`RequestKind::LaterRust`].
     pub const UNSTABLE: &str = "unstable";
+    /// The version of a request of the kind [`RequestKind::OtherPlatform`].
+    pub const OTHER_PLATFORM: &str = "other";
 
     /// Creates a request without features.
     pub fn new(package: &str, version: &str) -> Self {
@@ -168,6 +172,7 @@ impl CrateRequest {
             Self::EDITION => RequestKind::Edition,
             Self::SCRIPT => RequestKind::BuildScript,
             Self::UNSTABLE => RequestKind::LaterRust,
+            Self::OTHER_PLATFORM => RequestKind::OtherPlatform,
             _ if self.later_release().is_some() => RequestKind::LaterRelease,
             _ => RequestKind::Crate,
         }
@@ -257,6 +262,7 @@ impl CrateRequest {
             RequestKind::Edition => "files-other-edition",
             RequestKind::BuildScript => "files-build-script",
             RequestKind::LaterRust => "files-later-rust",
+            RequestKind::OtherPlatform => "files-other-platform",
         };
         let message = msg!(id, name = self.to_string(), package = self.package.as_str());
         note_on_manifest(REQUEST_RULE, line, message)

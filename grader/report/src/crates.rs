@@ -65,6 +65,11 @@ pub(crate) fn describe_lacking<'a>(
                 "lacks-rust-student",
                 "lacks-upload-instructor",
             ),
+            RequestKind::OtherPlatform => (
+                "lacks-platform",
+                "lacks-platform-student",
+                "lacks-upload-instructor",
+            ),
             RequestKind::LaterRelease => continue,
         };
 

@@ -89,6 +89,7 @@ fn ask(id: &ExerciseId, request: &CrateRequest) -> Option<Remark> {
         RequestKind::Edition => msg!("remark-edition", id = id),
         RequestKind::BuildScript => msg!("remark-build-script", id = id),
         RequestKind::LaterRust => msg!("remark-later-rust", id = id),
+        RequestKind::OtherPlatform => msg!("remark-other-platform", id = id),
         RequestKind::LaterRelease => return None,
     };
 

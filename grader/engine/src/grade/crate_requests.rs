@@ -21,6 +21,18 @@ const UNSTABLE_CODES: [&str; 2] = ["E0658", "E0554"];
 /// The words of those errors that have no code, such as for a function that is not yet `const`.
 const UNSTABLE_WORDS: [&str; 3] = ["is not yet stable", "is unstable", "is experimental"];
 
+/// The pieces of code with which work depends on a platform other than the grader's.
+const PLATFORM_CODE: [&str; 8] = [
+    "(windows)",
+    "arch::aarch64",
+    "os::darwin",
+    "os::macos",
+    "os::windows",
+    "target_arch",
+    "target_family",
+    "target_os",
+];
+
 /// Returns a note with the version of each extra crate that `context` has. `chosen` are the crates
 /// that were asked of the kit, which may have brought a later release of another crate along.
 pub(super) fn note_extra_crates(
@@ -125,6 +137,7 @@ pub(super) fn find(
     }
     missing.extend(request_build_script(context, admitted));
     missing.extend(request_later_rust(errors));
+    missing.extend(request_other_platform(admitted));
     [missing, later_releases].concat()
 }
 
@@ -162,6 +175,28 @@ fn request_later_rust(errors: &[CompileError]) -> Option<Finding> {
         file: error.file.clone(),
         ..request.to_finding(error.line)
     })
+}
+
+/// Returns a request at the first line of the student's own that has [`PLATFORM_CODE`].
+fn request_other_platform(admitted: &Admitted) -> Option<Finding> {
+    let starter = &admitted.exercise().starter.files;
+    for (file, text) in admitted.sources().all_files() {
+        let original = starter.get(&file).map(|it| String::from_utf8_lossy(it));
+        let original = original.unwrap_or_default();
+        let needs_platform = |line: &str| {
+            let code = line.split("//").next().unwrap_or(line);
+            PLATFORM_CODE.iter().any(|it| code.contains(it)) && !original.contains(code.trim())
+        };
+
+        if let Some((line, _)) = (1..).zip(text.lines()).find(|(_, it)| needs_platform(it)) {
+            let request = CrateRequest::new("platform", CrateRequest::OTHER_PLATFORM);
+            return Some(Finding {
+                file,
+                ..request.to_finding(line)
+            });
+        }
+    }
+    None
 }
 
 /// Returns a request if the `[package]` of `manifest` needs a missing workspace or a later compiler.

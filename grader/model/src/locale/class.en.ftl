@@ -67,7 +67,8 @@ remark-later-without-time = the upload has no submission time although others ha
 remark-no-hour = the roster gives { $date } without an hour, and the hour decides the late deduction; add the hour
 remark-before-release = the submission time is earlier than the release on { $date }; check that the roster is this assignment's
 remark-shared-number = { $ids } have the same number in the LMS, { $number }; if they are one person, give a roster with one line for that person, and name all uploads in its `upload` column
-remark-large-team = team { $team } has { $count } members, who share their work and their mark; if they are no team, correct the roster
+remark-unusual-team = the { $count } students with `{ $team }` as their team share their work and their mark; if they are no team, correct the roster
+remark-possible-partner = no upload, but `{ $team }` in the column of teams may mean a team with { $id }; if so, write the same name of a team for both
 remark-team-in-groups = team { $team } has members in the groups { $groups }; if each group has a team of that name, give the teams different names in the roster
 
 ## Compilation and crates
@@ -78,6 +79,7 @@ remark-source = { $id } needs something that is not from crates.io
 remark-excluded-crate = { $id } has a shared crate that needs one of its `excluded_crates`
 remark-edition = { $id } has another edition than the course, and no test compiles
 remark-build-script = { $id } may need its own build script, which is not run
+remark-other-platform = { $id } does not compile on Linux, and has code for another system or processor
 remark-later-rust = { $id } uses a feature that is unstable in the grader's release of Rust
 remark-allow-crate = give `cohort` the option `--allow-crate { $name }` or { $option }
 remark-refuse-crate = wait for another upload, or give `cohort` the option { $option }

@@ -67,7 +67,8 @@ remark-later-without-time = le dépôt n'a pas d'heure alors que d'autres en ont
 remark-no-hour = la liste donne le { $date } sans heure, or la pénalité de retard dépend de l'heure ; ajoutez l'heure
 remark-before-release = la date de remise précède la publication du devoir, le { $date } ; vérifiez que la liste est bien celle de ce devoir
 remark-shared-number = { $ids } ont le même numéro sur la plateforme, { $number } ; s'il s'agit d'une seule personne, donnez une liste où elle a une seule ligne, et nommez tous ses dépôts dans la colonne `upload`
-remark-large-team = l'équipe { $team } a { $count } membres, qui partagent leur travail et leur note ; s'ils ne forment pas une équipe, modifiez la liste
+remark-unusual-team = les { $count } étudiants dont l'équipe est `{ $team }` partagent leur travail et leur note ; s'ils ne forment pas une équipe, modifiez la liste
+remark-possible-partner = aucun dépôt, mais `{ $team }` dans la colonne des équipes désigne peut-être une équipe avec { $id } ; dans ce cas, donnez-leur le même nom d'équipe
 remark-team-in-groups = l'équipe { $team } a des membres dans les groupes { $groups } ; si chaque groupe a une équipe de ce nom, donnez des noms différents aux équipes dans la liste
 
 ## Compilation and crates
@@ -78,6 +79,7 @@ remark-source = { $id } a une dépendance qui ne vient pas de crates.io
 remark-excluded-crate = { $id } a une crate partagée qui a besoin de l'une de ses `excluded_crates`
 remark-edition = { $id } a une autre édition que le cours, et aucun test ne compile
 remark-build-script = { $id } a peut-être besoin de son propre script de compilation, qui n'est pas exécuté
+remark-other-platform = { $id } ne compile pas sous Linux, et contient du code propre à un autre système ou processeur
 remark-later-rust = { $id } utilise une fonctionnalité instable dans la version de Rust de la moulinette
 remark-allow-crate = donnez à `cohort` l'option `--allow-crate { $name }` ou { $option }
 remark-refuse-crate = attendez un autre dépôt, ou donnez à `cohort` l'option { $option }

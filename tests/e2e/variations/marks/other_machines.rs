@@ -106,3 +106,23 @@ fn work_waits_if_rustc_calls_a_feature_unstable() {
     let mistake = example.submit(&[("src/lib.rs", BROKEN)]);
     assert_eq!(mistake.0["provisional"], false);
 }
+
+#[test]
+fn work_waits_if_it_may_compile_only_on_another_platform() {
+    let example = example();
+    for (start, code, waits) in [
+        ("use std::os::windows::ffi::OsStrExt;", ANSWER, true),
+        (
+            "#[cfg(windows)] const A: u8 = 42;",
+            "pub fn answer() -> u8 { A }",
+            true,
+        ),
+        ("#[cfg(windows)] fn pause() {}", ANSWER, false),
+        ("// Not for target_os.\n", BROKEN, false),
+    ] {
+        let code = format!("{start} {code}");
+        let card = example.submit(&[("src/lib.rs", &code)]).0;
+
+        assert_eq!(card["provisional"], waits, "{code}: {card:#}");
+    }
+}

@@ -2,12 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use unicode_normalization::UnicodeNormalization;
+
 use crate::sources::words;
 
 /// The most spellings that are kept of one name. Each may load a file again.
 const MAX_SPELLINGS: usize = 4;
 
-/// The names of files and folders as some code writes them, by their lower-case form.
+/// The names of files and folders as some code writes them, by their [folded](fold) form.
 pub(super) struct Spellings(HashMap<String, BTreeSet<String>>);
 
 impl Spellings {
@@ -55,7 +57,7 @@ impl Spellings {
     }
 
     fn add(&mut self, name: &str) {
-        let spellings = self.0.entry(name.to_lowercase()).or_default();
+        let spellings = self.0.entry(fold(name)).or_default();
         if spellings.len() < MAX_SPELLINGS {
             spellings.insert(name.to_owned());
         }
@@ -63,7 +65,12 @@ impl Spellings {
 
     /// Returns the names in the code that differ from `name` only in case.
     pub(super) fn list_others(&self, name: &str) -> impl Iterator<Item = &String> {
-        let spellings = self.0.get(&name.to_lowercase()).into_iter().flatten();
+        let spellings = self.0.get(&fold(name)).into_iter().flatten();
         spellings.filter(move |it| *it != name)
     }
+}
+
+/// Returns `name` in lower case, with composed accents. macOS may store an accent as two characters.
+fn fold(name: &str) -> String {
+    name.to_lowercase().nfc().collect()
 }

@@ -87,7 +87,8 @@ fn named_files_are_loaded_or_skipped_with_a_reason() {
 #[test]
 fn a_file_is_found_in_any_case() {
     let code = b"mod clock; mod error; use error::Error; mod Heap; mod net; mod tree;
-        const DATA: &str = include_str!(\"../Data/words.txt\");";
+        const DATA: &str = include_str!(\"../Data/words.txt\");
+        const MORE: &str = include_str!(\"\xc3\xa9.txt\");";
     let root = tree(&[
         ("src/lib.rs", code),
         ("src/Clock.rs", b"mod tick;"),
@@ -99,6 +100,7 @@ fn a_file_is_found_in_any_case() {
         ("src/Tree.rs", b"// A leftover."),
         ("src/Draft.rs", b""),
         ("data/Words.txt", b"words"),
+        ("src/e\u{301}.txt", b"accent"),
     ]);
     let sources = load(root.path()).expect("loaded");
 
@@ -113,6 +115,7 @@ fn a_file_is_found_in_any_case() {
         assert_eq!(sources.files[path], text);
     }
     assert_eq!(sources.assets["Data/words.txt"], b"words");
+    assert_eq!(sources.assets["src/é.txt"], b"accent");
     for path in ["src/tree.rs", "src/draft.rs", "src/Draft.rs"] {
         assert!(!sources.files.contains_key(path), "{path}");
     }
