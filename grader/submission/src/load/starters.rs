@@ -27,7 +27,10 @@ pub(super) fn prefer_packed_work(
         for folder in &copies {
             match read::exercise(&folder.path, exercise, limits)? {
                 LoadOutcome::Received(sources) if sources.is_starter(exercise) => {
-                    starters.push(folder.name.as_str());
+                    // A backup ranks last anyway.
+                    if !locate::is_spare_copy(&folder.name) {
+                        starters.push(folder.name.as_str());
+                    }
                 }
                 LoadOutcome::Received(_) => has_packed_work |= folder.archived,
                 LoadOutcome::Malformed(_) => {}
