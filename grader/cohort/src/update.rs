@@ -77,7 +77,7 @@ pub struct Update {
     notes: Vec<Remark>,
     /// The settings that have changed since the marks were last recorded.
     changes: Vec<Change>,
-    /// The open file that holds the lock on the class. `None` in a preview, which writes nothing.
+    /// The open file that holds the lock on the class. `None` in a preview, which changes no state.
     lock: Option<File>,
 }
 

@@ -10,8 +10,7 @@ use crate::uploads::roster::Line;
 use crate::{Attempt, Remark, RemarkKind, Student};
 use moulinette_model::locale::msg;
 
-/// The most members of a team that raise no doubt.
-const MAX_USUAL_MEMBERS: usize = 6;
+mod doubts;
 
 /// Sets each student's attempts to their own uploads and those of their team. A member without a
 /// submission time gets the team's latest time.
@@ -31,12 +30,15 @@ pub(super) fn give_attempts(
         student.attempts = own.iter().copied().map(Attempt::of).collect();
     }
 
-    for (team, members) in members_by_team(lines) {
-        let attempts = team_attempts(&members, own_uploads, students);
-        let team_time = latest_time(&members, students);
-        let doubt = review_groups(team, &members, lines).or_else(|| review_size(team, &members));
+    let teams = members_by_team(lines);
+    let has_numbered_teams = doubts::are_mostly_numbered(&teams);
+    for (&team, members) in &teams {
+        let attempts = team_attempts(members, own_uploads, students);
+        let team_time = latest_time(members, students);
+        let group_doubt = doubts::review_groups(team, members, lines);
+        let name_doubt = doubts::review_name(team, members.len(), has_numbered_teams);
 
-        for member in members {
+        for &member in members {
             if !lines[member].upload.is_empty() {
                 continue;
             }
@@ -47,7 +49,12 @@ pub(super) fn give_attempts(
             if is_real_team {
                 student.attempts.clone_from(&attempts);
                 student.submitted_at = student.submitted_at.or(team_time);
-                student.attention.extend(doubt.clone());
+                student.attention.extend(group_doubt.clone());
+
+                let has_work_of_others = own_uploads[member].len() < attempts.len();
+                if has_work_of_others {
+                    student.attention.extend(name_doubt.clone());
+                }
             } else if own_uploads[member].is_empty() && !attempts.is_empty() {
                 // The student would have had work if this were a team, so tell the instructor.
                 let text = msg!("remark-placeholder-team", team = team);
@@ -57,33 +64,7 @@ pub(super) fn give_attempts(
             }
         }
     }
-}
-
-/// Returns a remark if `team` has so many `members` that its name may mean something else, such as a
-/// tutorial group, or "yes" in any language.
-fn review_size(team: &str, members: &[usize]) -> Option<Remark> {
-    let count = members.len().to_string();
-    let text = msg!("remark-large-team", team = team, count = count);
-    (members.len() > MAX_USUAL_MEMBERS).then(|| Remark::new(RemarkKind::Identity, text))
-}
-
-/// Returns a remark if the `members` of `team` are in several tutorial groups, each of which may
-/// have a team of that name.
-fn review_groups(team: &str, members: &[usize], lines: &[Line]) -> Option<Remark> {
-    let mut groups = BTreeMap::new();
-    for &member in members {
-        let group = lines[member].group.as_str();
-        if !group.is_empty() {
-            groups.insert(group.to_lowercase(), group);
-        }
-    }
-    if groups.len() <= 1 {
-        return None;
-    }
-
-    let names = Vec::from_iter(groups.into_values()).join(", ");
-    let text = msg!("remark-team-in-groups", team = team, groups = names);
-    Some(Remark::new(RemarkKind::Identity, text))
+    doubts::note_possible_partners(candidates, &teams, students);
 }
 
 /// Groups the indices of `lines` by the name in their `team` column. Lines without a team are left

@@ -368,17 +368,41 @@ fn one_number_with_two_names_is_a_doubt_about_both() {
     assert_eq!(doubts, [true, true, false]);
 }
 
+/// Returns the IDs of the students in doubt, if only `ada` has an upload. `lines` have an ID, a name
+/// and a team.
+fn list_doubted(lines: &str) -> String {
+    let roster = roster(&format!("id,name,team\n{lines}"));
+    let mut students = students(&[upload(Platform::Folders, "ada")], Some(&roster));
+
+    students.retain(|it| it.has_concern(RemarkKind::Identity));
+    Vec::from_iter(students.iter().map(|it| it.id.as_str())).join(" ")
+}
+
 #[test]
-fn a_large_team_is_a_doubt_in_any_language() {
-    for (count, is_doubt) in [(6, false), (7, true)] {
-        let lines = String::from_iter((0..count).map(|number| format!("s{number},tak\n")));
-        let uploads = [upload(Platform::Folders, "s0")];
+fn a_team_that_may_be_none_lends_its_work_only_after_a_question() {
+    let large = |count| String::from_iter((1..count).map(|number| format!("s{number},,tak\n")));
 
-        let students = students(&uploads, Some(&roster(&format!("id,team\n{lines}"))));
+    assert_eq!(list_doubted(&format!("ada,,tak\n{}", large(6))), "");
+    assert_eq!(
+        list_doubted(&format!("ada,,tak\n{}", large(7))),
+        "s1 s2 s3 s4 s5 s6"
+    );
+    assert_eq!(list_doubted("ada,,NC\nbob,,NC\ncy,,T1\ndan,,T2"), "bob");
+    assert_eq!(list_doubted("ada,,red\nbob,,red\ncy,,blue\ndan,,R2"), "");
+}
 
-        assert_eq!(students.len(), count);
-        for student in students {
-            assert_eq!(student.has_concern(RemarkKind::Identity), is_doubt);
-        }
+#[test]
+fn a_possible_partner_is_no_absentee() {
+    for (lines, expected) in [
+        ("ada,Ada Example,Cy Roy\ncy,Cy Roy,Ada Example", "cy"),
+        ("ada,Ada Example,ROY Cy\ncy,Cy Roy,\nbob,Bob Example,", "cy"),
+        ("ada,Adèle Example,\ncy,Cy Roy,Adele", "cy"),
+        ("ada,,cy\ncy,,", "cy"),
+        ("ada,,Team A\nbob,,Team A\ncy,,team a", "cy"),
+        ("ada,,2\n2,,3", ""),
+        ("ada,,ada\nbob,,ada\ncy,,cy", ""),
+        ("ada,,none\ncy,,None", ""),
+    ] {
+        assert_eq!(list_doubted(lines), expected, "{lines}");
     }
 }

@@ -10,12 +10,16 @@ use super::{Line, RosterError};
 use crate::disk::sheet::Sheet;
 use crate::disk::time::{self, Order};
 use crate::uploads::git::Address;
+use crate::uploads::matching::spellings::fold_spelling;
 use crate::uploads::worksheet_wording::{Stage, Status, UnreadableStatus};
 use crate::{Platform, Student, StudentId};
 use moulinette_model::adjustment::Extension;
 
 /// The values of Classroom 50's `role` column for people who are not graded.
 const STAFF_ROLES: [&str; 3] = ["teacher", "hta", "ta"];
+/// The words that stand for an empty cell in a column of times or days, without case and punctuation.
+const NONE: [&str; 6] = ["no", "none", "na", "non", "aucun", "aucune"];
+
 pub(super) const TIME_COLUMNS: [Column; 4] = [
     Column::SubmittedAt,
     Column::Due,
@@ -189,6 +193,11 @@ pub(crate) fn list_addresses(sheet: &Sheet) -> Result<Vec<Address>, RosterError>
         .collect())
 }
 
+/// Returns whether the `text` of a cell says that there is no time, or no extension.
+fn is_none(text: &str) -> bool {
+    text.is_empty() || NONE.contains(&fold_spelling(text).as_str())
+}
+
 /// The cells of one line of a roster, with the meanings of the columns and the time zone.
 struct Cells<'a> {
     columns: &'a Columns,
@@ -312,7 +321,7 @@ impl Cells<'_> {
 
     fn extension_days(&self) -> Result<u16, LineError> {
         let text = self.text(Column::ExtensionDays);
-        if text.is_empty() {
+        if is_none(text) {
             return Ok(0);
         }
 
@@ -339,7 +348,7 @@ impl Cells<'_> {
     /// Parses the time in `column`, if there is one.
     fn time(&self, column: Column) -> Result<Option<Timestamp>, LineError> {
         let text = self.text(column);
-        if text.is_empty() {
+        if is_none(text) {
             return Ok(None);
         }
         if let Some(time) = time::parse(text, self.zone) {

@@ -231,6 +231,13 @@ fn a_short_name_of_a_team_is_no_answer() {
 }
 
 #[test]
+fn a_no_is_no_extension() {
+    let student = &read("id,due,extension_days\nada,N/A,No").lines[0].student;
+
+    assert_eq!((student.due, student.extension_days), (None, 0));
+}
+
+#[test]
 fn a_no_with_a_remark_is_no_team() {
     for text in ["non (seul)", "❌", "à définir"] {
         assert!(
