@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ex04_protocol::State::{Alive, Suspect};
-use ex04_protocol::{SELF, Script, Step, steps::*};
+use ex04_protocol::{Action, Response, SELF, Script, Step, steps::*};
 use judge::{Case, PropertyRunner, Verdict, Violation, assuming, shrink, with_suffix};
 use proptest::{collection::vec, prelude::*, sample::select};
 
 use crate::judge::corners::{FEW, ordinary_ids};
-use crate::judge::messages::{alive, announced_incarnation, publish, report, update};
+use crate::judge::messages::{actions, alive, announced_incarnation, publish, report, update};
 use crate::judge::{P1, P2};
 
 /// The "few ticks" within which a member must gossip its update.
@@ -22,13 +22,20 @@ pub fn refutation_raises_the_incarnation(property: &mut PropertyRunner<Script>) 
 /// Helper: checks a refutation under another ID, and many refutations in a row.
 pub fn refutation_corners(property: &mut PropertyRunner<Script>) -> Verdict {
     let accusation = |incarnation| report(SELF, Suspect, incarnation);
-    let own_id_is_missed = |id| vec![rename(vec![id]), meet_peers(), accusation(0), pass(GRACE_ROUNDS)];
+    let own_id_is_missed = |id| {
+        let mut script = vec![rename(vec![id])];
+        script.extend(opening());
+        script.extend([accusation(0), pass(GRACE_ROUNDS)]);
+        script
+    };
     let scripts = ordinary_ids().into_iter().map(own_id_is_missed);
 
+    // A peer can suspect an incarnation only after the member has had the time to gossip it.
     let refutations_run_out = |count: u16| {
-        let mut script = vec![meet_peers()];
-        script.extend((0..u64::from(count)).map(accusation));
-        script.push(pass(GRACE_ROUNDS));
+        let mut script = opening();
+        for incarnation in 0..u64::from(count) {
+            script.extend([accusation(incarnation), pass(GRACE_ROUNDS)]);
+        }
         script
     };
     let is_complete = |steps: &[&Step]| are_accusations_possible(steps) && steps.last() == Some(&&pass(GRACE_ROUNDS));
@@ -47,7 +54,7 @@ pub fn update_metadata_raises_the_incarnation(property: &mut PropertyRunner<Scri
 }
 
 fn check_announcements(property: &mut PropertyRunner<Script>, event: impl Strategy<Value = Step>) -> Verdict {
-    let scripts = vec(event, 1..8).prop_map(|events| [vec![meet_peers()], with_possible_accusations(events)].concat());
+    let scripts = vec(event, 1..8).prop_map(|events| [opening(), with_possible_accusations(events)].concat());
     let ending = [pass(GRACE_ROUNDS)];
 
     property.cases(96).forall(
@@ -89,6 +96,11 @@ pub fn meet_peers() -> Step {
     sync(alive([P1, P2]))
 }
 
+/// Returns the steps that give the member peers, and show the incarnation at which it starts.
+fn opening() -> Vec<Step> {
+    vec![meet_peers(), sync_request(P1)]
+}
+
 /// Generates accusations, an echo of the member's first record, or a round.
 fn event() -> impl Strategy<Value = Step> {
     prop_oneof![
@@ -112,7 +124,7 @@ fn accusing_message() -> impl Strategy<Value = Step> {
 /// The announcements that a member has made about itself, and that it still owes.
 #[derive(Default)]
 struct Announcements {
-    /// The highest incarnation with which the member has gossiped that it is `Alive`.
+    /// The incarnation at which the member started, or the highest that it has gossiped as `Alive`.
     sent: u64,
     /// The lowest incarnation that overrides all accusations and all older metadata.
     needed: u64,
@@ -131,12 +143,27 @@ pub fn announces_each_change(case: &Case<'_, Script>) -> Result<(), Violation> {
 
     let mut announcements = Announcements::default();
     for (_, step, response) in case.steps() {
+        if matches!(step, Step::sync_request { .. }) {
+            announcements.sent = announcements.sent.max(synced_incarnation(response).unwrap_or(0));
+        }
         announcements.raise_needed_incarnation(step);
         announcements.sent = announcements.sent.max(announced_incarnation(response).unwrap_or(0));
     }
 
     let last_step = case.steps().count() - 1;
     announcements.check_incarnation(last_step)
+}
+
+/// Returns the member's own incarnation in the `Sync`s of `response`, if they list the member.
+fn synced_incarnation(response: &Response) -> Option<u64> {
+    for action in actions(response) {
+        if let Action::Sync { members, .. } = action
+            && let Some(own) = members.iter().find(|member| member.peer == SELF)
+        {
+            return Some(own.incarnation);
+        }
+    }
+    None
 }
 
 impl Announcements {

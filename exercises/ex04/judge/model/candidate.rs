@@ -202,12 +202,16 @@ impl Candidate {
 }
 
 /// Returns the safe outcomes of an update about an unknown peer, or `None` if the update has no
-/// address, which leaves the outcome open. Only an `Alive` peer must be added.
+/// address, which leaves the outcome open. Only an `Alive` peer must be added. A suspect may be
+/// added as `Alive`, and left to the member's own probes.
 fn after_first_update(record: &Record) -> Option<Vec<Candidate>> {
     let entry = Entry::from_record(record)?;
     let outcomes = match entry.state {
         Alive => vec![Candidate::new(entry, 0)],
-        Suspect => vec![Candidate::new(entry, 0), Candidate::ABSENT],
+        Suspect => {
+            let suspect = Candidate::new(entry, 0);
+            vec![suspect.moved_to(Alive, 0), suspect, Candidate::ABSENT]
+        }
         Dead | Left => vec![Candidate::new(entry, VERY_OLD), Candidate::ABSENT],
     };
     Some(outcomes)
