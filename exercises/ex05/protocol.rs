@@ -434,6 +434,8 @@ runner::protocol! {
 /// Returns whether the last step is a core operation that may be refused, or that has nothing to free.
 fn is_refusal(script: &[Step], responses: &[Response]) -> Option<bool> {
     match (script.last()?, responses.split_last()?) {
+        // `new` can refuse unusual settings only by a panic. The script then keeps the default ones.
+        (Step::configure { .. }, _) => Some(true),
         // A service may have a shortest lease.
         (Step::try_acquire { term, .. }, _) if is_below_a_second(*term, script) => Some(true),
         (_, (Response::try_acquire(answer), _)) => Some(!matches!(answer.value, Answer::Acquired { .. })),
