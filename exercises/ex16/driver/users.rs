@@ -48,15 +48,17 @@ fn look_up(runtime: &Runtime, service: &UserServiceServer, id: &str) -> Answer {
     found_user(id, result)
 }
 
-/// Tries to create the user with this `index` in a census. The result has the requested name and
-/// e-mail, and the issued ID.
+/// Tries to create the user with this `index` in a census. The result has the issued ID, the
+/// requested e-mail, and the requested name in the case that the response gives it.
 async fn create_somebody(service: Arc<UserServiceServer>, index: u16) -> Option<User> {
     let name = "somebody".to_owned();
     let email = format!("somebody{index}@example.com");
     let response = service.create_user(create_request(&name, &email)).await.ok()?;
 
     let mut user = response.into_inner().user;
-    user.name = name;
+    if !user.name.eq_ignore_ascii_case(&name) {
+        user.name = name;
+    }
     user.email = email;
     Some(user)
 }
