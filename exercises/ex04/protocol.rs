@@ -419,7 +419,9 @@ runner::protocol! {
     setup = implicit_setup;
 
     // A message that causes no action counts as refused. Time passes even without an action.
+    // `new` can refuse unusual settings only by a panic. The script then keeps the usual ones.
     refusal = |script, _| match script.last()? {
+        Step::configure { .. } => Some(true),
         Step::tick {} | Step::wait { .. } | Step::pass { .. } | Step::pass_until_gone { .. } | Step::pass_until_all_gone {} | Step::run { .. } => Some(false),
         _ => None,
     };
