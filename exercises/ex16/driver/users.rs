@@ -49,16 +49,12 @@ fn look_up(runtime: &Runtime, service: &UserServiceServer, id: &str) -> Answer {
 }
 
 /// Tries to create the user with this `index` in a census. The result has the issued ID, the
-/// requested e-mail, and the requested name in the case that the response gives it.
+/// requested e-mail, and the name in the response, because a service may change a repeated name.
 async fn create_somebody(service: Arc<UserServiceServer>, index: u16) -> Option<User> {
-    let name = "somebody".to_owned();
     let email = format!("somebody{index}@example.com");
-    let response = service.create_user(create_request(&name, &email)).await.ok()?;
+    let response = service.create_user(create_request("somebody", &email)).await.ok()?;
 
     let mut user = response.into_inner().user;
-    if !user.name.eq_ignore_ascii_case(&name) {
-        user.name = name;
-    }
     user.email = email;
     Some(user)
 }
