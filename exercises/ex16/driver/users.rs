@@ -48,15 +48,13 @@ fn look_up(runtime: &Runtime, service: &UserServiceServer, id: &str) -> Answer {
     found_user(id, result)
 }
 
-/// Tries to create the user with this `index` in a census. The result has the requested name and
-/// e-mail, and the issued ID.
+/// Tries to create the user with this `index` in a census. The result has the issued ID, the
+/// requested e-mail, and the name in the response, because a service may change a repeated name.
 async fn create_somebody(service: Arc<UserServiceServer>, index: u16) -> Option<User> {
-    let name = "somebody".to_owned();
     let email = format!("somebody{index}@example.com");
-    let response = service.create_user(create_request(&name, &email)).await.ok()?;
+    let response = service.create_user(create_request("somebody", &email)).await.ok()?;
 
     let mut user = response.into_inner().user;
-    user.name = name;
     user.email = email;
     Some(user)
 }
