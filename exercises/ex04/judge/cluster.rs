@@ -136,14 +136,18 @@ fn has_all_trials(steps: &[&Step]) -> bool {
 /// Returns the trials of `history` in a cluster of `size` members. Each trial starts later than the
 /// last, so that members with fixed seeds make other choices.
 pub fn trials(size: u16, history: &[Step]) -> Vec<Vec<Step>> {
-    /// Whether `Left` overrides `Dead` is unspecified, so suspicions must outlast the gossip.
+    /// Whether `Left` overrides `Dead` is unspecified, so suspicions must outlast the gossip of a
+    /// departure.
     const LONG_SUSPICION: u32 = 200;
 
-    let config = Config {
-        suspicion: LONG_SUSPICION,
+    let mut config = Config {
         piggyback: size,
         ..Config::default()
     };
+    if history.iter().any(|step| matches!(step, Step::depart { .. })) {
+        config.suspicion = LONG_SUSPICION;
+    }
+
     (0..TRIALS)
         .map(|trial| with_optional_timers([&[cluster(size, config), run(trial)], history].concat()))
         .collect()

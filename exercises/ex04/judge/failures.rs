@@ -8,6 +8,7 @@ use judge::{Case, Progress, PropertyRunner, Verdict, Violation, ensure, shrink};
 
 use crate::judge::messages::{actions, alive, state_of};
 use crate::judge::progress::some_probe;
+use crate::judge::relays::relay_corners;
 use crate::judge::scenario::{Scenario, play};
 use crate::judge::{P1, P2};
 
@@ -81,6 +82,7 @@ pub fn indirect_ack_prevents_suspicion(property: &mut PropertyRunner<Script>) ->
         script
     });
     let verdict = property.every(shrink::never(scripts), heeds_relayed_acks);
+    let verdict = verdict.and_then(|| relay_corners(property));
     property.require_progress(verdict, some_probe())
 }
 

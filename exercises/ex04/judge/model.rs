@@ -10,7 +10,7 @@ mod reads;
 use std::collections::BTreeMap;
 
 use candidate::{Candidate, Probing};
-use ex04_protocol::State::Left;
+use ex04_protocol::State::{Dead, Left};
 use ex04_protocol::{Answers, Config, Metadata, Peer, Record, Request, Response, SELF, Script, Step, Update};
 use judge::{Case, Violation};
 
@@ -56,6 +56,9 @@ struct PeerModel {
     /// Whether an update has said that the peer is `Left`. A member may hide such a record, which
     /// must still defeat old gossip.
     may_be_hidden: bool,
+    /// Whether an update has said that the peer is `Dead` or `Left`. Such a record may show an older
+    /// incarnation, because a final death needs none. It must still defeat old gossip.
+    may_lag: bool,
 }
 
 impl Model {
@@ -66,6 +69,7 @@ impl Model {
             answers: Answers::Always,
             suspectable_rounds: 0,
             may_be_hidden: false,
+            may_lag: false,
         })
     }
 
@@ -128,6 +132,7 @@ impl Model {
 
         let model = self.peer(peer);
         model.may_be_hidden |= record.update.state == Left;
+        model.may_lag |= matches!(record.update.state, Dead | Left);
         model.advance(|old| match message {
             Message::Gossip => old.after_update(record),
             Message::Sync => old.after_sync(record),

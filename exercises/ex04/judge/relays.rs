@@ -63,6 +63,25 @@ pub fn relays_each_request(case: &Case<'_, Script>) -> Result<(), Violation> {
     Ok(())
 }
 
+/// Helper: checks that a relay which pings the target passes its answer on, with any reachable `seq`.
+pub fn relay_corners(property: &mut PropertyRunner<Script>) -> Verdict {
+    property.corners(|property| property.every([seq_is_cut(REACHABLE_COUNT)], relays_each_answer))
+}
+
+/// Like [`relays_each_request`], but a member may ignore a request, and then has no answer to relay.
+fn relays_each_answer(case: &Case<'_, Script>) -> Result<(), Violation> {
+    for (at, step, response) in case.steps() {
+        let Step::ping_reqs { requests } = step else { continue };
+
+        for request in requests {
+            if actions(response).contains(&Action::Ping(request.target)) {
+                check_relayed(at, *request, actions(response))?;
+            }
+        }
+    }
+    Ok(())
+}
+
 /// Checks that the `actions` of the step `at` ping the target of `request` and relay its `Ack`.
 fn check_relayed(at: usize, request: PingReq, actions: &[Action]) -> Result<(), Violation> {
     let PingReq { from, target, seq } = request;

@@ -228,7 +228,8 @@ fn requests_revive_their_sender() -> [Vec<Step>; 2] {
 }
 
 /// Returns a script for each pair of states and each order of their incarnations. The second update
-/// comes in a `Gossip` or a `Sync`, behind updates that are ignored or refuted.
+/// comes in a `Gossip` or a `Sync`, behind updates that are ignored or refuted. Old gossip then shows
+/// whether a death has kept its force.
 fn pairs_of_updates() -> Vec<Vec<Step>> {
     let states = [Alive, Suspect, Dead, Left];
 
@@ -242,11 +243,8 @@ fn pairs_of_updates() -> Vec<Vec<Step>> {
                     update(P2, new, incarnation),
                 ];
                 for delivery in [gossip(P1, batch.clone()), sync(batch)] {
-                    scripts.push(
-                        Scenario::with_peers(2)
-                            .then([report(P2, old, 3), delivery])
-                            .into_script(),
-                    );
+                    let steps = [report(P2, old, 3), delivery, members(), report(P2, Alive, incarnation)];
+                    scripts.push(Scenario::with_peers(2).then(steps).into_script());
                 }
             }
         }

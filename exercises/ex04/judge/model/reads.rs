@@ -22,9 +22,7 @@ impl Model {
 
         for (&peer, model) in &mut self.peers {
             let listed = members_by_peer.get(&peer).copied();
-            let is_safe = model.narrow_to(listed.is_some(), |candidate| {
-                has_state_and_incarnation(candidate, listed)
-            });
+            let is_safe = model.narrow_to(listed, |candidate| has_state_and_incarnation(candidate, listed));
             if is_safe {
                 continue;
             }
@@ -56,7 +54,8 @@ impl Model {
             return Ok(());
         }
 
-        let is_safe = model.narrow_to(record.is_some(), |candidate| candidate.entry == entry);
+        let listed = record.map(|record| record.update);
+        let is_safe = model.narrow_to(listed, |candidate| candidate.entry == entry);
         if is_safe {
             return Ok(());
         }
@@ -67,7 +66,7 @@ impl Model {
             Some(record) => format!("{record:?}"),
             None => format!("{} absent", name(peer)),
         };
-        let rule = broken_rule(record.map(|record| record.update), allowed, has_aged);
+        let rule = broken_rule(listed, allowed, has_aged);
         Err(Violation::new(at, expected, actual).rule(rule))
     }
 }
@@ -76,10 +75,17 @@ impl PeerModel {
     /// Keeps only the candidates that match a read, and returns whether the read is safe.
     ///
     /// If no candidate matches, all are kept for the report. Any read of an open record is safe.
-    fn narrow_to(&mut self, is_listed: bool, is_shown: impl Fn(&Candidate) -> bool) -> bool {
-        let is_hidden = self.may_be_hidden && !is_listed;
-        let matches_read =
-            |candidate: &Candidate| is_shown(candidate) || (is_hidden && candidate.state() == Some(Dead));
+    fn narrow_to(&mut self, listed: Option<Update>, is_shown: impl Fn(&Candidate) -> bool) -> bool {
+        let stands_for_death = |death: &Entry| match listed {
+            Some(member) => {
+                self.may_lag && left_as_dead(member.state) == Dead && member.incarnation < death.incarnation
+            }
+            None => self.may_be_hidden,
+        };
+        let matches_read = |candidate: &Candidate| {
+            let death = candidate.entry.as_ref().filter(|entry| entry.state == Dead);
+            is_shown(candidate) || death.is_some_and(stands_for_death)
+        };
 
         let Some(candidates) = &mut self.candidates else {
             return true;
