@@ -46,6 +46,8 @@ pub struct Driver {
     clients: VecMap<Port, Arc<UserServiceClient>>,
     /// The address that stands for each port of the script.
     addresses: VecMap<Port, String>,
+    /// The ports whose `serve` has not returned, until their first lookup.
+    starting: Vec<Port>,
 }
 
 impl Default for Driver {
@@ -58,6 +60,7 @@ impl Default for Driver {
             ids: Ids::default(),
             clients: VecMap::new(),
             addresses: VecMap::new(),
+            starting: Vec::new(),
         }
     }
 }

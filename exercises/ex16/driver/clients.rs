@@ -1,6 +1,7 @@
 //! Calls through clients.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use ex16::UserServiceClient;
 use ex16_protocol::{Answer, ErrorCode, Port, Returned, UserNumber, email};
@@ -41,8 +42,27 @@ pub(super) fn get(driver: &mut Driver, port: Port, user: UserNumber) -> Answer {
     answer
 }
 
-/// Looks up `id` through the client of `port`.
+/// Looks up `id` through the client of `port`. A server whose `serve` has not returned may still be
+/// starting on another thread, so its first lookup is repeated while it is `Unavailable`.
 pub(super) fn get_by_id(driver: &mut Driver, port: Port, id: &str) -> Answer {
+    const RETRIES: usize = 100;
+    const PAUSE: Duration = Duration::from_millis(4);
+
+    let retries = if driver.starting.contains(&port) { RETRIES } else { 0 };
+    driver.starting.retain(|other| *other != port);
+
+    let mut answer = look_up(driver, port, id);
+    for _ in 0..retries {
+        if answer != Err(ErrorCode::Unavailable) {
+            break;
+        }
+        std::thread::sleep(PAUSE);
+        answer = look_up(driver, port, id);
+    }
+    answer
+}
+
+fn look_up(driver: &mut Driver, port: Port, id: &str) -> Answer {
     let client = client(driver, port)?;
     found_user(id, driver.runtime.block_on(client.get_user(get_request(id))))
 }

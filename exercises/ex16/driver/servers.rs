@@ -60,7 +60,10 @@ fn start(driver: &mut Driver, port: Port, build: impl FnOnce() -> ServerBuilder)
         tokio::time::resume();
         match result {
             Ok(finished) => finished.expect("`serve` panicked"),
-            Err(_still_serving) => true,
+            Err(_still_serving) => {
+                driver.starting.push(port);
+                true
+            }
         }
     })
 }

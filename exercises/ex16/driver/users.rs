@@ -48,14 +48,26 @@ fn look_up(runtime: &Runtime, service: &UserServiceServer, id: &str) -> Answer {
     found_user(id, result)
 }
 
-/// Tries to create the user with this `index` in a census. The result has the issued ID, the
-/// requested e-mail, and the name in the response, because a service may change a repeated name.
+/// Tries to create the user with this `index` in a census, and returns the user that its ID must give.
+///
+/// Every second user has the same name. A service may change that name, or return the user who has
+/// it. The other users have their own names, and must keep the requested e-mail.
 async fn create_somebody(service: Arc<UserServiceServer>, index: u16) -> Option<User> {
     let email = format!("somebody{index}@example.com");
-    let response = service.create_user(create_request("somebody", &email)).await.ok()?;
+    let is_namesake = index.is_multiple_of(2);
+
+    let mut name = "somebody".to_owned();
+    if !is_namesake {
+        // A service may refuse digits in a name.
+        let letter = |digit: u8| char::from(digit - b'0' + b'a');
+        name.extend(index.to_string().bytes().map(letter));
+    }
+    let response = service.create_user(create_request(&name, &email)).await.ok()?;
 
     let mut user = response.into_inner().user;
-    user.email = email;
+    if !is_namesake {
+        user.email = email;
+    }
     Some(user)
 }
 
