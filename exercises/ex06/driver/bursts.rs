@@ -13,6 +13,8 @@ use std::collections::HashSet;
 const TOPIC: Slot = 0;
 /// The only consumer of a burst.
 const READER: Client = Client { group: 0, consumer: 0 };
+/// The key of all messages. It keeps them in one partition, even if the broker has made more.
+const KEY: &[u8] = b"key";
 
 /// An acknowledgement timeout that no burst outlasts.
 const HOUR_MS: u64 = 3_600_000;
@@ -32,13 +34,13 @@ fn subscribe_reader(driver: &mut Driver) {
     );
 }
 
-/// Publishes `count` messages without keys. Returns the IDs of the accepted messages.
+/// Publishes `count` messages with the same key. Returns the IDs of the accepted messages.
 fn publish_many(driver: &mut Driver, count: u32) -> Vec<String> {
     let topic = topic_name(TOPIC);
 
     let mut accepted = Vec::new();
     for _ in 0..count {
-        let message = driver.next_message(None);
+        let message = driver.next_message(Some(KEY.to_vec()));
         let id = message.id.clone();
         if driver.broker.publish(&topic, message).is_ok() {
             accepted.push(id);
@@ -64,8 +66,8 @@ pub(super) fn read_backlog(driver: &mut Driver, messages: u32) -> Backlog {
 fn count_deliveries_in_order(driver: &mut Driver, expected_ids: &[String]) -> usize {
     let mut count = 0;
     while count < expected_ids.len() {
-        let deliveries = insist(driver, |driver| {
-            call_poll(driver, READER, BACKLOG_POLL).unwrap_or_default()
+        let deliveries = insist(driver, BACKLOG_POLL, |driver, max| {
+            call_poll(driver, READER, max).unwrap_or_default()
         });
         let Some(last) = deliveries.last() else {
             break;
@@ -92,7 +94,7 @@ pub(super) fn return_backlog(driver: &mut Driver, messages: u16, way: GiveBack) 
     subscribe_reader(driver);
     publish_many(driver, u32::from(messages));
 
-    let held = insist(driver, |driver| poll_up_to(driver, limit));
+    let held = insist(driver, limit, poll_up_to);
     if held.is_empty() {
         return limit;
     }
@@ -107,7 +109,7 @@ pub(super) fn return_backlog(driver: &mut Driver, messages: u16, way: GiveBack) 
 fn receive_missing(driver: &mut Driver, missing: &mut HashSet<String>) {
     loop {
         let missing_before = missing.len();
-        let deliveries = insist(driver, |driver| poll_up_to(driver, missing_before));
+        let deliveries = insist(driver, missing_before, poll_up_to);
         for delivery in &deliveries {
             missing.remove(&delivery.message.id);
         }

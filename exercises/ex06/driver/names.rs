@@ -7,18 +7,13 @@ use ex06_protocol::{Place, Reader, Record, Refusal, Semantics};
 /// The state of a reader that has joined its group.
 pub(super) struct Membership {
     semantics: Semantics,
-    /// The offset of the last delivery, until it is acknowledged.
-    held_offset: Option<u64>,
+    /// The partition and the offset of the last delivery, until it is acknowledged.
+    held: Option<(Place, u64)>,
 }
 
-/// Returns the only partition of the reader's topic.
-fn place(reader: &Reader) -> Place {
-    (reader.topic.clone(), 0)
-}
-
-/// Returns the offset of the last message that `reader` holds, if any, and forgets that offset.
-fn take_held_offset(driver: &mut Driver, reader: &Reader) -> Option<u64> {
-    driver.readers.get_mut(reader)?.held_offset.take()
+/// Returns the location of the last message that `reader` holds, if any, and forgets it.
+fn take_held(driver: &mut Driver, reader: &Reader) -> Option<(Place, u64)> {
+    driver.readers.get_mut(reader)?.held.take()
 }
 
 /// Creates the reader's topic unless it exists, and joins the group.
@@ -35,13 +30,7 @@ fn join(driver: &mut Driver, reader: Reader, semantics: Semantics) -> Result<(),
         .join_group(group, consumer, vec![topic], groups::delivery_semantics(semantics));
     result.map_err(group_refusal)?;
 
-    driver.readers.insert(
-        reader,
-        Membership {
-            semantics,
-            held_offset: None,
-        },
-    );
+    driver.readers.insert(reader, Membership { semantics, held: None });
     Ok(())
 }
 
@@ -59,8 +48,8 @@ pub(super) fn rejoin(driver: &mut Driver, reader: Reader) -> Result<(), Refusal>
 /// Polls one message, and records that `reader` holds it.
 pub(super) fn poll(driver: &mut Driver, reader: &Reader) -> Result<Vec<Record>, Refusal> {
     let mut refusal = None;
-    let deliveries = insist(driver, |driver| {
-        let result = polling::poll_broker(driver, &reader.group, &reader.consumer, 1);
+    let deliveries = insist(driver, 1, |driver, max| {
+        let result = polling::poll_broker(driver, &reader.group, &reader.consumer, max);
         refusal = None;
         result.unwrap_or_else(|error| {
             refusal = Some(group_refusal(error));
@@ -73,18 +62,18 @@ pub(super) fn poll(driver: &mut Driver, reader: &Reader) -> Result<Vec<Record>, 
 
     let records: Vec<Record> = deliveries.into_iter().map(polling::to_record).collect();
     if let (Some(membership), Some(last)) = (driver.readers.get_mut(reader), records.last()) {
-        membership.held_offset = Some(last.offset);
+        membership.held = Some(((reader.topic.clone(), last.partition), last.offset));
     }
     Ok(records)
 }
 
 /// Acknowledges the last message that `reader` holds, if it holds any.
 pub(super) fn acknowledge(driver: &mut Driver, reader: &Reader) -> Result<(), Refusal> {
-    let Some(offset) = take_held_offset(driver, reader) else {
+    let Some(held) = take_held(driver, reader) else {
         return Ok(());
     };
 
-    let offsets = [(place(reader), offset)].into_iter().collect();
+    let offsets = [held].into_iter().collect();
     let result = driver.broker.acknowledge(&reader.group, &reader.consumer, offsets);
     result.map_err(group_refusal)
 }
@@ -92,11 +81,11 @@ pub(super) fn acknowledge(driver: &mut Driver, reader: &Reader) -> Result<(), Re
 /// Commits the last message that `reader` holds. Returns whether the group then has a committed
 /// offset in the partition, or `None` if the reader holds no message after offset 0.
 pub(super) fn commit(driver: &mut Driver, reader: &Reader) -> Option<bool> {
-    let offset = take_held_offset(driver, reader).filter(|offset| *offset > 0)?;
+    let (place, offset) = take_held(driver, reader).filter(|(_, offset)| *offset > 0)?;
 
-    let offsets = [(place(reader), offset)].into_iter().collect();
+    let offsets = [(place.clone(), offset)].into_iter().collect();
     let result = driver.broker.commit_offsets(&reader.group, &reader.consumer, offsets);
 
     let commits = driver.broker.get_committed_offsets(&reader.group);
-    Some(result.is_ok() && commits.contains_key(&place(reader)))
+    Some(result.is_ok() && commits.contains_key(&place))
 }

@@ -15,13 +15,17 @@ const WAIT: Duration = Duration::from_millis(LINGER_MS);
 /// The length of a wait while the stopwatch runs, which leaves time to beat its deadline.
 const TIMED_WAIT: Duration = Duration::from_secs(1);
 
-/// Calls `receive`. If the script allows pauses, calls it again after each wait until it returns
-/// something.
-pub(super) fn insist<T>(driver: &mut Driver, mut receive: impl FnMut(&mut Driver) -> Vec<T>) -> Vec<T> {
+/// Asks `receive` for `max` messages. If the script allows pauses, asks again after each wait until
+/// it returns something. These calls ask for one message, because a broker may refuse a larger poll.
+pub(super) fn insist<T>(
+    driver: &mut Driver,
+    max: usize,
+    mut receive: impl FnMut(&mut Driver, usize) -> Vec<T>,
+) -> Vec<T> {
     let waits = if driver.is_patient { WAITS } else { 0 };
     let wait = if driver.stopwatch.is_some() { TIMED_WAIT } else { WAIT };
 
-    let mut received = receive(driver);
+    let mut received = receive(driver, max);
     for _ in 0..waits {
         if !received.is_empty() {
             break;
@@ -29,7 +33,7 @@ pub(super) fn insist<T>(driver: &mut Driver, mut receive: impl FnMut(&mut Driver
 
         clock::advance(wait);
         driver.waited += wait;
-        received = receive(driver);
+        received = receive(driver, 1);
 
         // The test that a report offers cannot advance the clocks. A script that has slept gets none.
         if !received.is_empty() {

@@ -9,7 +9,7 @@ use runner::collections::to_btree_map;
 use runner::sorting::sort_by_key;
 use runner::trace;
 
-/// The `max_messages` of each poll in a drain.
+/// The `max_messages` of the polls in a drain, except after a wait.
 const DRAINING_POLL: usize = 2;
 /// The fewest empty rounds that end a drain.
 const IDLE_ROUNDS: usize = 6;
@@ -96,7 +96,9 @@ fn record_poll(driver: &mut Driver, client: Client, result: Polled) -> Result<Ve
 
 /// Polls, and returns the contents of the messages. An error gives an empty list.
 pub(super) fn poll_contents(driver: &mut Driver, client: Client, max: usize) -> Vec<Contents> {
-    let deliveries = insist(driver, |driver| call_poll(driver, client, max).unwrap_or_default());
+    let deliveries = insist(driver, max, |driver, max| {
+        call_poll(driver, client, max).unwrap_or_default()
+    });
 
     let mut contents = Vec::new();
     for delivery in deliveries {
@@ -138,12 +140,12 @@ fn partitions_per_member(driver: &Driver, members: &[Client]) -> usize {
     most.div_ceil(members.len().max(1))
 }
 
-/// Lets each of the `members` poll once, and acknowledge if it has received something.
-fn poll_round(driver: &mut Driver, members: &[Client]) -> Vec<Batch> {
+/// Lets each of the `members` poll `max` messages, and acknowledge if it has received something.
+fn poll_round(driver: &mut Driver, members: &[Client], max: usize) -> Vec<Batch> {
     let mut batches = Vec::new();
     for client in members {
         // The next round makes up for a stall.
-        let result = attempt_poll(driver, &client.group_id(), &client.consumer_id(), DRAINING_POLL, 1);
+        let result = attempt_poll(driver, &client.group_id(), &client.consumer_id(), max, 1);
         let records = record_poll(driver, *client, result).unwrap_or_default();
         if records.is_empty() {
             continue;
@@ -160,9 +162,9 @@ fn poll_round(driver: &mut Driver, members: &[Client]) -> Vec<Batch> {
 }
 
 /// Returns the batches of the first round that delivers something, out of at most `rounds`.
-fn next_batches(driver: &mut Driver, members: &[Client], rounds: usize) -> Vec<Batch> {
+fn next_batches(driver: &mut Driver, members: &[Client], max: usize, rounds: usize) -> Vec<Batch> {
     for _ in 0..rounds {
-        let batches = poll_round(driver, members);
+        let batches = poll_round(driver, members, max);
         if !batches.is_empty() {
             return batches;
         }
@@ -181,7 +183,9 @@ pub(super) fn drain(driver: &mut Driver, group: Slot) -> Drained {
     let mut batches = Vec::new();
     let mut is_complete = false;
     while !is_complete && batches.len() <= max_batches {
-        let next = insist(driver, |driver| next_batches(driver, &members, final_rounds));
+        let next = insist(driver, DRAINING_POLL, |driver, max| {
+            next_batches(driver, &members, max, final_rounds)
+        });
         is_complete = next.is_empty();
         batches.extend(next);
     }

@@ -37,6 +37,9 @@ type Property<'p> = &'p dyn Fn(&Case<'_>) -> Result<(), Violation>;
 const MOST_MEMBERS: Slot = 65;
 /// The most partitions of a topic whose messages are read.
 const MOST_PARTITIONS: u16 = 257;
+/// The most partitions for which a critical check demands speed. A patient drain makes seven empty
+/// polls for each partition, and each poll may visit them all.
+pub const QUICK_PARTITIONS: u16 = 33;
 /// The most partitions of a topic whose messages time out together.
 const MOST_LATE_PARTITIONS: u8 = 33;
 /// The most times that a fault comes back.
@@ -99,7 +102,7 @@ pub fn reading_handles_unusual_contents_and_sizes(property: &mut PropertyRunner<
     // A broker may refuse these calls.
     let nothing_is_asked = published(2, &[fill(TOPIC, 0), poll(ALICE, 0), drain(GROUP)]);
 
-    reading_corners(property, prompt, &is_right)
+    reading_corners(property, prompt, MOST_PARTITIONS, &is_right)
         .and_then(|| {
             check_corners(
                 property,
@@ -115,7 +118,8 @@ pub fn reading_handles_unusual_contents_and_sizes(property: &mut PropertyRunner<
 }
 
 /// Helper: checks `holds` on unusual values of `max_messages`, and on many messages and partitions.
-pub fn reading_corners(property: &mut PropertyRunner<Script>, pace: Pace, holds: Property<'_>) -> Verdict {
+/// The broker may be slow with more than `quick` partitions.
+pub fn reading_corners(property: &mut PropertyRunner<Script>, pace: Pace, quick: u16, holds: Property<'_>) -> Verdict {
     let mut max_messages_is_misread = published(2, &[]);
     for max in boundary_values(1..=PAST_U16) {
         max_messages_is_misread.extend([publish(TOPIC, None), consume(ALICE, max)]);
@@ -141,7 +145,7 @@ pub fn reading_corners(property: &mut PropertyRunner<Script>, pace: Pace, holds:
 
     check_corners(property, &[pace(max_messages_is_misread), key_moves], holds)
         .and_then(|| property.sizes(SEVERAL, long_poll_skips_messages, holds))
-        .and_then(|| property.sizes(MOST_PARTITIONS, batch_or_partition_is_cut, holds))
+        .and_then(|| property.burst(quick, MOST_PARTITIONS, batch_or_partition_is_cut, holds))
 }
 
 /// R5, R6: groups work with any names, with many members, groups, topics and partitions, and after
@@ -165,18 +169,19 @@ pub fn groups_handle_unusual_names_and_sizes(property: &mut PropertyRunner<Scrip
     };
     let is_shared_by_all = |case: &Case<'_>| is_balanced(case).and_then(|()| has_no_idle_member(case));
 
-    membership_corners(property, &obeys(STORED_SAFELY))
+    membership_corners(property, MOST_MEMBERS, &obeys(STORED_SAFELY))
         .and_then(|| check_corners(property, &repeated_calls(), &obeys(STORED_SAFELY)))
         .and_then(|| check_names(property))
         .and_then(|| property.sizes(MOST_MEMBERS, last_members_stay_idle, is_shared_by_all))
         .and_then(|| property.sizes(MOST_PARTITIONS, last_partitions_stay_unused, is_shared_by_all))
 }
 
-/// Helper: checks `holds` on repeated departures, and on many members, groups and topics.
-pub fn membership_corners(property: &mut PropertyRunner<Script>, holds: Property<'_>) -> Verdict {
+/// Helper: checks `holds` on repeated departures, and on many members, groups and topics. The broker
+/// may be slow with more than `quick` partitions.
+pub fn membership_corners(property: &mut PropertyRunner<Script>, quick: u16, holds: Property<'_>) -> Verdict {
     check_corners(property, &repeated_departures(), holds)
-        .and_then(|| property.sizes(MOST_MEMBERS, many_members_lose_messages, holds))
-        .and_then(|| property.sizes(MOST_MEMBERS, many_groups_and_topics_lose_messages, holds))
+        .and_then(|| property.burst(quick, MOST_MEMBERS, many_members_lose_messages, holds))
+        .and_then(|| property.burst(quick, MOST_MEMBERS, many_groups_and_topics_lose_messages, holds))
 }
 
 /// Returns scripts in which a member names a topic twice, joins twice or leaves twice.

@@ -13,11 +13,12 @@ use crate::judge::scenarios::{configured, published};
 use crate::judge::timing::{FIRST_TIMEOUT_MS, check_in_time, timed};
 use crate::judge::{ALICE, Case, GROUP};
 
-/// The longest real delay of a redelivery that the script waits for.
-const PATIENCE_MS: u64 = 250;
+/// The longest real delay of a redelivery that the script waits for. It outlasts a thread that
+/// wakes once a second.
+const PATIENCE_MS: u64 = 1250;
 
 /// Helper: runs `check` if the broker redelivers as soon as its clocks have advanced. Otherwise
-/// requires that exactly the unacknowledged messages come again after long, real pauses.
+/// requires that exactly the unacknowledged messages come again after a long, real pause.
 pub fn check_unless_late(
     property: &mut PropertyRunner<Script>,
     check: fn(&mut PropertyRunner<Script>) -> Verdict,
@@ -36,17 +37,15 @@ pub fn check_unless_late(
         Ok(())
     };
 
-    // A backoff may begin only when a poll notices the timeout.
-    let real_pauses = |timeout_ms| {
-        let pause = linger(timeout_ms + PATIENCE_MS);
+    let real_pause = |timeout_ms| {
         let mut calls = timed(timeout_ms, &[poll(ALICE, 3), acknowledge_up_to(ALICE, 1)]);
-        calls.extend([pause.clone(), poll(ALICE, 1), pause, drain(GROUP)]);
+        calls.extend([linger(timeout_ms + PATIENCE_MS), drain(GROUP)]);
         configured(ack_timeout(timeout_ms), published(3, &calls))
     };
 
     property.every(shrink::never(probes), note_lateness).and_then(|| {
         if is_late.get() {
-            check_in_time(property, FIRST_TIMEOUT_MS, &real_pauses, &timeouts_are_safe)
+            check_in_time(property, FIRST_TIMEOUT_MS, &real_pause, &timeouts_are_safe)
         } else {
             check(property)
         }

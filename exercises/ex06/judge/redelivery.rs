@@ -4,7 +4,7 @@ use ex06_protocol::{Script, Step, WAIT_MS, steps::*};
 use judge::{BURST, PropertyRunner, Verdict};
 
 use crate::judge::bursts::check_departure_burst;
-use crate::judge::corners::{membership_corners, timeout_corners};
+use crate::judge::corners::{QUICK_PARTITIONS, membership_corners, timeout_corners};
 use crate::judge::histories::{
     LOW_LIMIT, histories_with_limit, histories_with_many_members, histories_with_timely_acknowledgements,
     histories_with_timeouts, histories_with_two_groups,
@@ -48,7 +48,7 @@ pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunn
     let verdict = property
         .every(fixed.into_iter().map(patient), membership_is_safe)
         .and_then(|| check_histories(property, samples, membership_is_safe))
-        .and_then(|| membership_corners(property, &membership_is_safe))
+        .and_then(|| membership_corners(property, QUICK_PARTITIONS, &membership_is_safe))
         .and_then(|| check_distinct_names(property))
         .and_then(|| check_departure_burst(property, patient, BURST));
 

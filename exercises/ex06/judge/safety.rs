@@ -6,7 +6,7 @@ use judge::{PropertyRunner, Verdict, Violation};
 use proptest::strategy::Strategy;
 
 use crate::judge::bursts::check_publishing_bursts;
-use crate::judge::corners::{reading_corners, retention_corners};
+use crate::judge::corners::{QUICK_PARTITIONS, reading_corners, retention_corners};
 use crate::judge::histories::{
     LOW_LIMIT, TIME_GOES_ON, histories_with_batches, histories_with_brief_retention, histories_with_expiry,
     histories_with_old_messages,
@@ -68,7 +68,7 @@ pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRun
     ];
     let fixed = [reading_mistakes(), retention_mistakes()].concat();
 
-    let verdict = reading_corners(property, patient, &delivery_is_safe)
+    let verdict = reading_corners(property, patient, QUICK_PARTITIONS, &delivery_is_safe)
         .and_then(|| retention_corners(property, patient, &delivery_is_safe))
         .and_then(|| check_histories(property, samples, delivery_is_safe))
         .and_then(|| property.every(fixed.into_iter().map(patient), delivery_is_safe))
