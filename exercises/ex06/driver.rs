@@ -8,7 +8,6 @@ mod bursts;
 mod clock;
 mod groups;
 mod names;
-mod patience;
 mod poll_timeout;
 mod polling;
 mod publishing;
@@ -18,7 +17,7 @@ mod topics;
 use ex06::{BrokerConfig, BrokerError, Message, MessageBroker, TopicConfig};
 use ex06_protocol::{
     Backlog, Broker, Client, Commit, Consumed, Contents, Drained, GiveBack, LINGER_MS, Place, Reader, Record, Refusal,
-    Semantics, Share, Slot, TopicSettings, WAIT_MS, group_name, message_id, offset_entries,
+    Returned, Semantics, Share, Slot, TopicSettings, WAIT_MS, group_name, message_id, offset_entries,
 };
 use runner::collections::{VecMap, VecSet};
 use runner::errors::*;
@@ -62,10 +61,8 @@ pub struct Driver {
     readers: VecMap<Reader, names::Membership>,
     /// The start of the current timed section, if any.
     stopwatch: Option<Instant>,
-    /// Whether the consumers wait for a message that does not come at once.
+    /// Whether a drain waits for a message that does not come at once.
     is_patient: bool,
-    /// The time that the consumers have waited for messages since the stopwatch was started.
-    waited: Duration,
 }
 
 impl Default for Driver {
@@ -81,21 +78,18 @@ impl Default for Driver {
             readers: VecMap::new(),
             stopwatch: None,
             is_patient: false,
-            waited: Duration::ZERO,
         }
     }
 }
 
 impl Driver {
-    /// Resets the driver except for its patience, and replaces the broker. `configure` changes the
-    /// default configuration.
+    /// Resets the driver, and replaces the broker. `configure` changes the default configuration.
     fn restart(&mut self, configure: impl FnOnce(&mut BrokerConfig)) {
         let mut config = BrokerConfig::default();
         configure(&mut config);
 
         *self = Self {
             broker: MessageBroker::new(config),
-            is_patient: self.is_patient,
             ..Self::default()
         };
     }
@@ -402,7 +396,6 @@ impl Broker for Driver {
         note_time(millis + LINGER_MS);
         std::thread::sleep(Duration::from_millis(millis));
         clock::advance(Duration::from_millis(LINGER_MS));
-        self.is_patient = true;
     }
 
     fn fast_forward(&mut self, millis: u64) {
@@ -425,7 +418,6 @@ impl Broker for Driver {
 
     fn start_stopwatch(&mut self) {
         self.stopwatch = Some(Instant::now());
-        self.waited = Duration::ZERO;
     }
 
     fn is_within(&mut self, millis: u64) -> bool {
@@ -434,21 +426,18 @@ impl Broker for Driver {
         };
 
         let limit = Duration::from_millis(millis.saturating_sub(WAIT_MS));
-        let elapsed = start.elapsed();
-
-        // A broker that pauses would miss the deadline again, so its pauses are no stall.
-        let has_stalled = elapsed.saturating_sub(self.waited) >= limit;
-        if has_stalled {
+        let is_within = start.elapsed() < limit;
+        if !is_within {
             real_time::report_stall();
         }
-        elapsed < limit
+        is_within
     }
 
     fn read_backlog(&mut self, messages: u32) -> Backlog {
         bursts::read_backlog(self, messages)
     }
 
-    fn return_backlog(&mut self, messages: u16, way: GiveBack) -> usize {
+    fn return_backlog(&mut self, messages: u16, way: GiveBack) -> Returned {
         bursts::return_backlog(self, messages, way)
     }
 }

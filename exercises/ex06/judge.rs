@@ -7,11 +7,13 @@
 //! must pass.
 
 mod acks;
+mod aftermath;
 mod bursts;
 mod commits;
 mod contents;
 mod corners;
 mod dead_letters;
+mod demand;
 mod flow_control;
 mod generators;
 mod groups;
@@ -25,14 +27,15 @@ mod polling;
 mod progress;
 mod publishing;
 mod rebalancing;
-mod redelivery;
 mod requirements;
 mod retention;
 mod safety;
 mod scenarios;
 mod seeking;
+mod shared_corners;
 mod sizes;
 mod statistics;
+mod suites;
 mod timeouts;
 mod timing;
 mod topics;
@@ -105,3 +108,6 @@ const TIMED_CASES: u32 = 6;
 
 /// A script of this exercise's protocol, and the responses to it.
 type Case<'a> = judge::Case<'a, Script>;
+
+/// A property of cases.
+type Property<'p> = &'p dyn Fn(&Case<'_>) -> Result<(), judge::Violation>;

@@ -197,8 +197,19 @@ impl Drained {
 pub struct Backlog {
     /// The number of messages that `publish` accepted.
     pub accepted: usize,
-    /// The number of messages that were delivered before the first gap.
+    /// The number of messages that were delivered before the first gap or silence.
     pub delivered_in_order: usize,
+    /// Whether another message came in place of the next one.
+    pub has_gap: bool,
+}
+
+/// The result of giving back many messages.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Returned {
+    /// The number of messages that did not come again.
+    pub missing: usize,
+    /// Whether a new message came before the missing ones.
+    pub has_gap: bool,
 }
 
 /// A way to give back messages without acknowledging them.
@@ -515,12 +526,11 @@ runner::protocol! {
         fn wait() => "sleep(Duration::from_millis(3));";
         /// Lets `millis` pass.
         fn sleep(millis: u64) => "sleep(Duration::from_millis({millis}));";
-        /// Lets `millis` pass, and then [`LINGER_MS`]. Later drains wait for late redeliveries.
+        /// Lets `millis` pass, and then [`LINGER_MS`].
         fn linger(millis: u64) => "sleep(Duration::from_millis({millis} + 10_000));";
         /// Lets `millis` pass, at no cost in real time. A thread that sleeps may not notice.
         fn fast_forward(millis: u64) => "sleep(Duration::from_millis({millis}));";
-        /// Makes later drains, bursts, `poll_contents` and `poll_named` wait up to a minute for each
-        /// delivery, or 6 s while the stopwatch runs. That costs no real time.
+        /// Makes later drains wait up to a minute for each delivery. That costs no real time.
         fn allow_pauses() => "let patience = Duration::from_secs(60); // how long a message may be late";
         /// Lets [`WAIT_MS`] pass, then removes the expired messages.
         fn cleanup() -> usize => "sleep(Duration::from_millis(3)); broker.cleanup_expired()";
@@ -537,9 +547,9 @@ runner::protocol! {
             let reading = "loop { broker.poll(..); broker.acknowledge(..); }";
             format!("broker.join_group(.., AtLeastOnce); {publishing} {reading} // one partition")
         };
-        /// Lets a consumer of a new broker hold all messages, and then give them back. Returns how
-        /// many of them are not delivered again, or `messages` if the consumer has received none.
-        fn return_backlog(messages: u16, way: GiveBack) -> usize => {
+        /// Lets a consumer of a new broker hold all messages, and then give them back. If the
+        /// consumer has received none, all are missing.
+        fn return_backlog(messages: u16, way: GiveBack) -> Returned => {
             let broker = new_broker_text(&format!("max_unacked_messages: {messages}"));
             let publishing = format!("for _ in 0..{messages} {{ broker.publish(..); }};");
             let polling = format!("broker.poll(.., {messages}, ..);");
@@ -548,7 +558,7 @@ runner::protocol! {
                 GiveBack::Nack => "broker.nack(/* each message in turn, newest first */);",
                 GiveBack::Leave => "broker.leave_group(..); broker.join_group(/* as before */);",
             };
-            let reading = "loop { broker.poll(..); broker.acknowledge(..); }";
+            let reading = "broker.publish(..); loop { broker.poll(..); broker.acknowledge(..); }";
             format!("{holding} {giving_back} {reading} // how many are missing")
         };
     }

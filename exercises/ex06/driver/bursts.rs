@@ -2,11 +2,10 @@
 //!
 //! They ignore the errors of their setup, which show up as refused messages or empty polls.
 
-use super::patience::insist;
 use super::polling::call_poll;
 use super::{Driver, Subscription, acks, groups, topics};
 use ex06::ConsumedMessage;
-use ex06_protocol::{Backlog, Client, GiveBack, Semantics, Slot, topic_name};
+use ex06_protocol::{Backlog, Client, GiveBack, Returned, Semantics, Slot, topic_name};
 use std::collections::HashSet;
 
 /// The only topic of a burst.
@@ -54,82 +53,100 @@ pub(super) fn read_backlog(driver: &mut Driver, messages: u32) -> Backlog {
     driver.restart(|config| config.ack_timeout_ms = HOUR_MS);
     subscribe_reader(driver);
 
-    let accepted = publish_many(driver, messages);
-    Backlog {
-        accepted: accepted.len(),
-        delivered_in_order: count_deliveries_in_order(driver, &accepted),
+    let mut ids = publish_many(driver, messages);
+    let mut backlog = Backlog {
+        accepted: ids.len(),
+        delivered_in_order: 0,
+        has_gap: false,
+    };
+    let is_silent = read_in_order(driver, &ids, &mut backlog);
+
+    // If the last messages are lost, a new message shows the gap.
+    if is_silent {
+        ids.extend(publish_many(driver, 1));
+        read_in_order(driver, &ids, &mut backlog);
     }
+    backlog
 }
 
-/// Polls and acknowledges, and counts the deliveries until one differs from `expected_ids` or a
-/// poll returns none.
-fn count_deliveries_in_order(driver: &mut Driver, expected_ids: &[String]) -> usize {
-    let mut count = 0;
-    while count < expected_ids.len() {
-        let deliveries = insist(driver, BACKLOG_POLL, |driver, max| {
-            call_poll(driver, READER, max).unwrap_or_default()
-        });
-        let Some(last) = deliveries.last() else {
-            break;
-        };
-        acknowledge(driver, last);
-
-        for delivery in deliveries {
-            if expected_ids.get(count) != Some(&delivery.message.id) {
-                return count;
+/// Polls and acknowledges, and counts the deliveries in `backlog`. Stops at a delivery that differs
+/// from `expected_ids`, at a refused acknowledgement, or at an empty poll. Returns true in the last
+/// case.
+fn read_in_order(driver: &mut Driver, expected_ids: &[String], backlog: &mut Backlog) -> bool {
+    while backlog.delivered_in_order < expected_ids.len() {
+        let deliveries = call_poll(driver, READER, BACKLOG_POLL).unwrap_or_default();
+        for delivery in &deliveries {
+            if expected_ids.get(backlog.delivered_in_order) != Some(&delivery.message.id) {
+                backlog.has_gap = true;
+                return false;
             }
-            count += 1;
+            backlog.delivered_in_order += 1;
+        }
+
+        if !acknowledge(driver, &deliveries) {
+            return deliveries.is_empty();
         }
     }
-    count
+    false
 }
 
-/// Lets the reader of a new broker hold `messages` messages, and give them all back. Returns how
-/// many of them are not delivered again, or `messages` if the reader has received none.
-pub(super) fn return_backlog(driver: &mut Driver, messages: u16, way: GiveBack) -> usize {
+/// Lets the reader of a new broker hold `messages` messages, give them all back, and read on.
+pub(super) fn return_backlog(driver: &mut Driver, messages: u16, way: GiveBack) -> Returned {
     let limit = usize::from(messages);
-
-    // A patient reader outlasts the default timeout, so a message that waits for it is not lost.
     driver.restart(|config| config.max_unacked_messages = limit);
     subscribe_reader(driver);
     publish_many(driver, u32::from(messages));
 
-    let held = insist(driver, limit, poll_up_to);
+    let held = poll_up_to(driver, limit);
     if held.is_empty() {
-        return limit;
+        return Returned {
+            missing: limit,
+            has_gap: false,
+        };
     }
 
-    let mut missing: HashSet<String> = held.iter().map(|delivery| delivery.message.id.clone()).collect();
+    let ids = held.iter().map(|delivery| delivery.message.id.clone()).collect();
     give_back(driver, held, way);
-    receive_missing(driver, &mut missing);
-    missing.len()
+
+    // If the last messages are lost, a new message shows the gap.
+    publish_many(driver, 1);
+    receive_again(driver, &ids)
 }
 
-/// Polls and acknowledges while that brings back some of the `missing` IDs, and removes those.
-fn receive_missing(driver: &mut Driver, missing: &mut HashSet<String>) {
+/// Polls and acknowledges while that brings back some of the `ids`.
+fn receive_again(driver: &mut Driver, ids: &HashSet<String>) -> Returned {
+    let mut missing = ids.clone();
+    let mut has_gap = false;
     loop {
         let missing_before = missing.len();
-        let deliveries = insist(driver, missing_before, poll_up_to);
+        let deliveries = poll_up_to(driver, missing_before);
         for delivery in &deliveries {
+            let is_new = !ids.contains(&delivery.message.id);
+            has_gap |= is_new && !missing.is_empty();
             missing.remove(&delivery.message.id);
         }
 
-        let is_finished = missing.is_empty() || missing.len() == missing_before;
-        if is_finished {
-            return;
+        if missing.is_empty() || missing.len() == missing_before {
+            return Returned {
+                missing: missing.len(),
+                has_gap,
+            };
         }
 
         // A broker may wait for an acknowledgement before it delivers the rest again.
-        if let Some(last) = deliveries.last() {
-            acknowledge(driver, last);
-        }
+        acknowledge(driver, &deliveries);
     }
 }
 
-/// Acknowledges the message `last`, and with it the earlier messages.
-fn acknowledge(driver: &mut Driver, last: &ConsumedMessage) {
+/// Acknowledges the last of the `deliveries`, and with it the earlier messages. Returns false if
+/// there is none, or if the call fails.
+fn acknowledge(driver: &mut Driver, deliveries: &[ConsumedMessage]) -> bool {
+    let Some(last) = deliveries.last() else {
+        return false;
+    };
+
     let place = (last.topic.clone(), last.partition);
-    let _ = acks::call_acknowledge(driver, READER, vec![(place, last.offset)]);
+    acks::call_acknowledge(driver, READER, vec![(place, last.offset)]).is_ok()
 }
 
 /// Gives back the `held` messages.

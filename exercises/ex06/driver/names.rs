@@ -1,7 +1,7 @@
 //! Calls with names that the script chooses. Each of their topics has one partition.
 
-use super::patience::insist;
 use super::{Driver, default_config, group_refusal, groups, polling};
+use ex06::ConsumedMessage;
 use ex06_protocol::{Place, Reader, Record, Refusal, Semantics};
 
 /// The state of a reader that has joined its group.
@@ -47,18 +47,8 @@ pub(super) fn rejoin(driver: &mut Driver, reader: Reader) -> Result<(), Refusal>
 
 /// Polls one message, and records that `reader` holds it.
 pub(super) fn poll(driver: &mut Driver, reader: &Reader) -> Result<Vec<Record>, Refusal> {
-    let mut refusal = None;
-    let deliveries = insist(driver, 1, |driver, max| {
-        let result = polling::poll_broker(driver, &reader.group, &reader.consumer, max);
-        refusal = None;
-        result.unwrap_or_else(|error| {
-            refusal = Some(group_refusal(error));
-            Vec::new()
-        })
-    });
-    if let Some(refusal) = refusal {
-        return Err(refusal);
-    }
+    let result = polling::poll_broker(driver, &reader.group, &reader.consumer, 1);
+    let deliveries: Vec<ConsumedMessage> = result.map_err(group_refusal)?;
 
     let records: Vec<Record> = deliveries.into_iter().map(polling::to_record).collect();
     if let (Some(membership), Some(last)) = (driver.readers.get_mut(reader), records.last()) {

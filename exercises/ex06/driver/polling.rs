@@ -1,18 +1,20 @@
 //! Polling, once or in a loop.
 
-use super::patience::insist;
 use super::poll_timeout::poll_timeout;
 use super::{Driver, LARGE_POLL, Position, acks, clock, group_refusal, node_name};
 use ex06::{BrokerError, ConsumedMessage, DeliverySemantics};
-use ex06_protocol::{Batch, Client, Contents, Drained, Record, Refusal, Slot, dead_letter_name};
+use ex06_protocol::{Batch, Client, Contents, Drained, LINGER_MS, Record, Refusal, Slot, dead_letter_name};
 use runner::collections::to_btree_map;
 use runner::sorting::sort_by_key;
-use runner::trace;
+use runner::{real_time, trace};
+use std::time::Duration;
 
-/// The `max_messages` of the polls in a drain, except after a wait.
+/// The `max_messages` of the polls in a drain.
 const DRAINING_POLL: usize = 2;
 /// The fewest empty rounds that end a drain.
 const IDLE_ROUNDS: usize = 6;
+/// The waits of [`LINGER_MS`] in a patient drain. They make up twice the default timeout.
+const WAITS: u32 = 6;
 /// The most calls for one poll, of which all but one may stall.
 const ATTEMPTS: usize = 3;
 
@@ -24,10 +26,10 @@ type Polled = Result<Vec<ConsumedMessage>, BrokerError>;
 fn attempt_poll(driver: &mut Driver, group: &String, consumer: &String, max: usize, attempts: usize) -> Polled {
     let timeout = poll_timeout(driver);
     for _ in 0..attempts {
-        let (result, real_time) = clock::skipping_sleeps(|| driver.broker.poll(group, consumer, max, timeout));
+        let (result, elapsed) = clock::skipping_sleeps(|| driver.broker.poll(group, consumer, max, timeout));
         let deliveries: Vec<ConsumedMessage> = result?;
 
-        let may_have_stalled = !timeout.is_zero() && real_time >= timeout;
+        let may_have_stalled = !timeout.is_zero() && elapsed >= timeout;
         if !deliveries.is_empty() || !may_have_stalled {
             return Ok(deliveries);
         }
@@ -96,9 +98,7 @@ fn record_poll(driver: &mut Driver, client: Client, result: Polled) -> Result<Ve
 
 /// Polls, and returns the contents of the messages. An error gives an empty list.
 pub(super) fn poll_contents(driver: &mut Driver, client: Client, max: usize) -> Vec<Contents> {
-    let deliveries = insist(driver, max, |driver, max| {
-        call_poll(driver, client, max).unwrap_or_default()
-    });
+    let deliveries: Vec<ConsumedMessage> = call_poll(driver, client, max).unwrap_or_default();
 
     let mut contents = Vec::new();
     for delivery in deliveries {
@@ -140,12 +140,12 @@ fn partitions_per_member(driver: &Driver, members: &[Client]) -> usize {
     most.div_ceil(members.len().max(1))
 }
 
-/// Lets each of the `members` poll `max` messages, and acknowledge if it has received something.
-fn poll_round(driver: &mut Driver, members: &[Client], max: usize) -> Vec<Batch> {
+/// Lets each of the `members` poll, and acknowledge if it has received something.
+fn poll_round(driver: &mut Driver, members: &[Client]) -> Vec<Batch> {
     let mut batches = Vec::new();
     for client in members {
         // The next round makes up for a stall.
-        let result = attempt_poll(driver, &client.group_id(), &client.consumer_id(), max, 1);
+        let result = attempt_poll(driver, &client.group_id(), &client.consumer_id(), DRAINING_POLL, 1);
         let records = record_poll(driver, *client, result).unwrap_or_default();
         if records.is_empty() {
             continue;
@@ -161,11 +161,26 @@ fn poll_round(driver: &mut Driver, members: &[Client], max: usize) -> Vec<Batch>
     batches
 }
 
-/// Returns the batches of the first round that delivers something, out of at most `rounds`.
-fn next_batches(driver: &mut Driver, members: &[Client], max: usize, rounds: usize) -> Vec<Batch> {
-    for _ in 0..rounds {
-        let batches = poll_round(driver, members, max);
-        if !batches.is_empty() {
+/// Returns the batches of the first round that delivers something, out of at most `rounds`. If the
+/// script allows pauses, tries as many rounds again after each wait.
+fn next_batches(driver: &mut Driver, members: &[Client], rounds: usize) -> Vec<Batch> {
+    let waits = if driver.is_patient { WAITS } else { 0 };
+
+    for waited in 0..=waits {
+        if waited > 0 {
+            clock::advance(Duration::from_millis(LINGER_MS));
+        }
+
+        for _ in 0..rounds {
+            let batches = poll_round(driver, members);
+            if batches.is_empty() {
+                continue;
+            }
+
+            // The test that a report offers cannot advance the clocks. A script that has slept gets none.
+            if waited > 0 {
+                real_time::sleep(Duration::ZERO);
+            }
             return batches;
         }
     }
@@ -183,9 +198,7 @@ pub(super) fn drain(driver: &mut Driver, group: Slot) -> Drained {
     let mut batches = Vec::new();
     let mut is_complete = false;
     while !is_complete && batches.len() <= max_batches {
-        let next = insist(driver, DRAINING_POLL, |driver, max| {
-            next_batches(driver, &members, max, final_rounds)
-        });
+        let next = next_batches(driver, &members, final_rounds);
         is_complete = next.is_empty();
         batches.extend(next);
     }

@@ -29,7 +29,7 @@ pub fn acknowledged_messages_are_not_redelivered(property: &mut PropertyRunner<S
 
     let verdict = property.cases(CASES).forall(
         with_suffix(after(empty_topic(), steps, 24), &[drain(GROUP)]),
-        obeys(&[Rule::Delivery, Rule::NoDuplicate]),
+        obeys(&[Rule::Delivery, Rule::Drain, Rule::NoDuplicate]),
     );
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
@@ -56,7 +56,7 @@ pub fn nacked_message_is_redelivered_before_later_ones(property: &mut PropertyRu
     );
     let fixed = [only_one_partition_is_rejected, rejected_message_still_counts];
 
-    let redelivers = obeys(&[Rule::Delivery, Rule::NoDuplicate, Rule::Rejection]);
+    let redelivers = obeys(&[Rule::Delivery, Rule::Drain, Rule::NoDuplicate, Rule::Rejection]);
     let verdict = property
         .cases(CASES)
         .forall(scripts, &redelivers)

@@ -48,6 +48,8 @@ pub fn joining_consumer_starts_at_the_committed_offset(property: &mut PropertyRu
     let ending = [rejoin(ALICE), drain(GROUP)];
     let scripts = with_suffix(commits_among(rejoin(ALICE)), &ending);
 
-    let verdict = property.cases(CASES).forall(scripts, obeys(&[Rule::Delivery]));
+    let verdict = property
+        .cases(CASES)
+        .forall(scripts, obeys(&[Rule::Delivery, Rule::Drain]));
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }

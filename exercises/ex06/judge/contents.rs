@@ -8,7 +8,6 @@ use proptest::prelude::*;
 use crate::judge::generators::{after, any_contents};
 use crate::judge::progress::require_eventual_delivery;
 use crate::judge::scenarios::{configured, empty_topic, large_contents, plain_contents, subscribe, unusual_contents};
-use crate::judge::timing::{Pace, patient};
 use crate::judge::{ALICE, ALICE_IN_B, ALICE_IN_C, BRIEF_MS, Case, MANY, SLEEPING_CASES, TOPIC};
 
 /// A payload size that becomes 1 in 16 bits.
@@ -16,17 +15,13 @@ const PAST_U16_BYTES: usize = (1 << 16) + 1;
 
 /// R4: `poll` delivers a message with the key, payload and headers that were published.
 pub fn deliveries_keep_the_contents_of_a_message(property: &mut PropertyRunner<Script>) -> Verdict {
-    let verdict = property
-        .every(
-            shrink::never([patient(read_two_copies(plain_contents()))]),
-            each_poll_delivers_the_contents,
-        )
-        .and_then(|| check_unusual_contents(property, patient, Alphabet::Unicode, each_poll_delivers_the_contents))
-        .and_then(|| {
+    let verdict = check_unusual_contents(property, Alphabet::Unicode, polls_begin_with_the_contents).and_then(|| {
+        property.corners(|property| {
             property
                 .cases(SLEEPING_CASES)
                 .forall(histories_with_contents(), delivers_only_published_contents)
-        });
+        })
+    });
     require_eventual_delivery(property, verdict)
 }
 
@@ -34,7 +29,6 @@ pub fn deliveries_keep_the_contents_of_a_message(property: &mut PropertyRunner<S
 /// and with large parts.
 pub fn check_unusual_contents(
     property: &mut PropertyRunner<Script>,
-    pace: Pace,
     alphabet: Alphabet,
     holds: fn(&Case<'_>) -> Result<(), Violation>,
 ) -> Verdict {
@@ -47,7 +41,12 @@ pub fn check_unusual_contents(
         ..unusual_contents()
     };
 
-    let mut contents = vec![binary, large_contents(1, 0, 0), with_header("name", "")];
+    let mut contents = vec![
+        plain_contents(),
+        binary,
+        large_contents(1, 0, 0),
+        with_header("name", ""),
+    ];
     contents.extend(texts(alphabet, MANY).iter().map(|text| with_header(text, text)));
     contents.extend([
         large_contents(MANY, 1, 0),
@@ -55,7 +54,7 @@ pub fn check_unusual_contents(
         large_contents(1, 1, MANY),
     ]);
 
-    let contents_are_changed = contents.into_iter().map(read_two_copies).map(pace);
+    let contents_are_changed = contents.into_iter().map(read_two_copies);
     property.corners(|property| property.every(shrink::never(contents_are_changed), holds))
 }
 
@@ -72,41 +71,49 @@ pub fn accepts_and_delivers_the_contents(case: &Case<'_>) -> Result<(), Violatio
             *response != Response::publish_contents(false),
             Violation::wrong_value(at, true, false)
         );
+        ensure!(
+            *response != Response::poll_contents(Vec::new()),
+            case.wrong_response(at)
+        );
     }
-    each_poll_delivers_the_contents(case)
+    polls_begin_with_the_contents(case)
 }
 
-/// Returns a script that publishes `contents` twice. Each of its polls must deliver a message.
+/// Returns a script that publishes `contents` twice. A third message in their partition shows
+/// whether a copy was skipped.
 fn read_two_copies(contents: Contents) -> Vec<Step> {
+    let third = Contents {
+        key: contents.key.clone(),
+        payload: b"third".to_vec(),
+        headers: [].into(),
+    };
+
     let mut script = empty_topic();
     script.extend([
         subscribe(ALICE_IN_B, &[TOPIC]),
         subscribe(ALICE_IN_C, &[TOPIC]),
         publish_contents(TOPIC, contents.clone()),
-        poll_contents(ALICE, 1),
-        poll_contents(ALICE_IN_B, 1),
-        // A broker may hold back the second copy until the first is acknowledged.
         consume(ALICE_IN_C, 1),
-        // An earlier poll that exceeds `max_messages` could have taken this copy too.
         publish_contents(TOPIC, contents),
-        poll_contents(ALICE_IN_C, 1),
+        publish_contents(TOPIC, third),
     ]);
+    script.extend([ALICE, ALICE_IN_B, ALICE_IN_C].map(|client| poll_contents(client, 1)));
     script
 }
 
-/// Requires that the first message of each poll has the contents that were published last.
-fn each_poll_delivers_the_contents(case: &Case<'_>) -> Result<(), Violation> {
+/// Requires that the first message of a poll, if any, has the contents that were published first.
+fn polls_begin_with_the_contents(case: &Case<'_>) -> Result<(), Violation> {
     let mut published: Option<&Contents> = None;
     for (at, step, response) in case.steps() {
         match (step, response) {
             // Refusing a message does no harm.
             (_, Response::publish_contents(false)) => break,
-            (Step::publish_contents { contents, .. }, _) => published = Some(contents),
+            (Step::publish_contents { contents, .. }, _) => published = published.or(Some(contents)),
             (_, Response::poll_contents(delivered)) => {
                 let pair = delivered.first().zip(published);
-                let is_intact = pair.is_some_and(|(delivered, original)| preserves(delivered, original));
+                let is_right = pair.is_none_or(|(first, original)| preserves(first, original));
                 ensure!(
-                    is_intact,
+                    is_right,
                     Violation::new(at, format!("{:?}", published.as_slice()), format!("{delivered:?}"))
                 );
             }

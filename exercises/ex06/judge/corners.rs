@@ -1,14 +1,13 @@
-//! Checks of unusual sizes, settings, names and repeated faults. The critical checks run the
-//! helpers that end in `_corners`, with their own properties.
+//! The ordinary checks of unusual sizes, settings, names and repeated faults. They also look for stalls
+//! in the suites, whose harm the critical checks judge.
 
-use std::time::Duration;
+use ex06_protocol::{Client, Script, Semantics, Slot, Step, steps::*};
+use judge::generators::{Alphabet, boundary_values, repetitions};
+use judge::{PropertyRunner, Verdict, assuming, matches_reference, shrink};
 
-use ex06_protocol::{Client, Script, Semantics, Slot, Step, WAIT_MS, steps::*};
-use judge::generators::{Alphabet, Outage, boundary_durations, boundary_values, outages, repetitions};
-use judge::{PropertyRunner, Verdict, Violation, assuming, matches_reference, shrink};
-
-use crate::judge::bursts::{check_backlogs, check_returned_backlogs};
+use crate::judge::bursts::{check_publishing_burst, check_returned_backlogs};
 use crate::judge::contents::{accepts_and_delivers_the_contents, check_similar_headers, check_unusual_contents};
+use crate::judge::demand::Demand;
 use crate::judge::model::{IN_ORDER, Rule, SEEKING, obeys};
 use crate::judge::names::{
     check_commits_with_names, check_ids_with_exactly_once, check_names, check_topics_with_names,
@@ -21,67 +20,33 @@ use crate::judge::scenarios::{
     configured, create_with_retention, create_with_size_limit, empty_topic, fill, published, repeated, subscribe,
     two_topics,
 };
+use crate::judge::shared_corners::{
+    MOST_MEMBERS, MOST_PARTITIONS, PAST_U16, check_corners, long_durations_ms, membership_corners, publish_keys,
+    reading_corners, retention_corners, timeout_corners,
+};
 use crate::judge::sizes::creates_topic;
 use crate::judge::statistics::matches_reference_except_receipts;
-use crate::judge::timing::{
-    FIRST_RETENTION_MS, FIRST_TIMEOUT_MS, Pace, check_in_time, outlast, patient, prompt, timed,
-};
+use crate::judge::suites::{membership_suite, reading_suite, retention_suite, timeout_suite};
+use crate::judge::timing::{FIRST_RETENTION_MS, FIRST_TIMEOUT_MS, check_in_time, outlast, timed};
 use crate::judge::{
-    ALICE, ALICE_IN_B, ALL, BOB, BRIEF_MS, Case, DEFAULT_ACK_TIMEOUT_MS, DEFAULT_MAX_UNACKED, DEFAULT_RETENTION_MS,
-    GROUP, GROUP_B, MANY, PARTITION, SEVERAL, TOPIC, TOPIC_B,
+    ALICE, ALICE_IN_B, BOB, BRIEF_MS, Case, DEFAULT_ACK_TIMEOUT_MS, DEFAULT_MAX_UNACKED, DEFAULT_RETENTION_MS, GROUP,
+    MANY, PARTITION, SEVERAL, TOPIC, TOPIC_B,
 };
-
-type Property<'p> = &'p dyn Fn(&Case<'_>) -> Result<(), Violation>;
-
-/// The most members, groups or topics in a script with rebalances, each of which may visit them all.
-const MOST_MEMBERS: Slot = 65;
-/// The most partitions of a topic whose messages are read.
-const MOST_PARTITIONS: u16 = 257;
-/// The most partitions for which a critical check demands speed. A patient drain makes seven empty
-/// polls for each partition, and each poll may visit them all.
-pub const QUICK_PARTITIONS: u16 = 33;
-/// The most partitions of a topic whose messages time out together.
-const MOST_LATE_PARTITIONS: u8 = 33;
-/// The most times that a fault comes back.
-const MOST_FAULTS: usize = 17;
 
 /// The default of `max_message_size`, in bytes.
 const DEFAULT_MAX_SIZE: usize = 1 << 20;
-/// A count that becomes 1 in 16 bits.
-const PAST_U16: usize = (1 << 16) + 1;
 /// A setting that becomes 1 in 32 bits.
 const PAST_U32: usize = (1 << 32) + 1;
 
-/// The invariants, in scripts whose messages the broker must accept and not duplicate.
+/// The invariants, in scripts whose messages the broker must accept, deliver and not duplicate.
 const STORED_SAFELY: &[Rule] = &[
     Rule::Storage,
     Rule::Delivery,
+    Rule::Drain,
     Rule::NoDuplicate,
     Rule::Key,
     Rule::OffsetOrder,
 ];
-
-/// Helper: checks `holds` on each of the `scripts`, which are corners.
-fn check_corners(property: &mut PropertyRunner<Script>, scripts: &[Vec<Step>], holds: Property<'_>) -> Verdict {
-    property.corners(|property| property.every(scripts.to_vec(), holds))
-}
-
-/// Returns `count` keys, which come round again after 256.
-fn keys(count: usize) -> Vec<Option<u8>> {
-    (0..=u8::MAX).cycle().take(count).map(Some).collect()
-}
-
-/// Returns the steps that publish `count` messages with keys to the first topic.
-fn publish_keys(count: usize) -> Vec<Step> {
-    keys(count).into_iter().map(|key| publish(TOPIC, key)).collect()
-}
-
-/// Returns durations from `shortest_ms` up to a year, in milliseconds.
-fn long_durations_ms(shortest_ms: u64) -> Vec<u64> {
-    let durations = boundary_durations(Duration::from_millis(shortest_ms)..=Duration::from_hours(24 * 366));
-    let to_millis = |duration: Duration| u64::try_from(duration.as_millis()).expect("a year fits in 64 bits");
-    durations.into_iter().map(to_millis).collect()
-}
 
 /// R4, R2: publishing and reading work with any contents, batch size and `max_messages`, and with
 /// many messages and partitions.
@@ -93,6 +58,7 @@ pub fn reading_handles_unusual_contents_and_sizes(property: &mut PropertyRunner<
         Rule::Numbering,
         Rule::Key,
         Rule::Delivery,
+        Rule::Drain,
         Rule::NoDuplicate,
         Rule::BatchSize,
         Rule::Progress,
@@ -102,50 +68,20 @@ pub fn reading_handles_unusual_contents_and_sizes(property: &mut PropertyRunner<
     // A broker may refuse these calls.
     let nothing_is_asked = published(2, &[fill(TOPIC, 0), poll(ALICE, 0), drain(GROUP)]);
 
-    reading_corners(property, prompt, MOST_PARTITIONS, &is_right)
+    reading_corners(property, Demand::Progress, &is_right)
         .and_then(|| {
             check_corners(
                 property,
                 &[nothing_is_asked],
-                &obeys(&[Rule::BatchSize, Rule::Delivery]),
+                &obeys(&[Rule::BatchSize, Rule::Delivery, Rule::Drain]),
             )
         })
         .and_then(|| property.sizes(MANY, offsets_restart, &is_right))
-        .and_then(|| check_backlogs(property))
+        .and_then(|| check_publishing_burst(property, Demand::Progress))
         .and_then(|| check_long_keys(property))
-        .and_then(|| check_unusual_contents(property, prompt, Alphabet::Any, accepts_and_delivers_the_contents))
+        .and_then(|| check_unusual_contents(property, Alphabet::Any, accepts_and_delivers_the_contents))
         .and_then(|| check_similar_headers(property))
-}
-
-/// Helper: checks `holds` on unusual values of `max_messages`, and on many messages and partitions.
-/// The broker may be slow with more than `quick` partitions.
-pub fn reading_corners(property: &mut PropertyRunner<Script>, pace: Pace, quick: u16, holds: Property<'_>) -> Verdict {
-    let mut max_messages_is_misread = published(2, &[]);
-    for max in boundary_values(1..=PAST_U16) {
-        max_messages_is_misread.extend([publish(TOPIC, None), consume(ALICE, max)]);
-    }
-    max_messages_is_misread.push(drain(GROUP));
-
-    let long_poll_skips_messages = |count| pace(published(count + 2, &[poll(ALICE, count), drain(GROUP)]));
-
-    let batch_or_partition_is_cut = |partitions: u16| {
-        let count = usize::from(partitions);
-        let mut script = vec![
-            create(TOPIC, partitions),
-            subscribe(ALICE, &[TOPIC]),
-            publish_batch(TOPIC, keys(count)),
-        ];
-        script.extend(publish_keys(count));
-        script.extend([consume(ALICE, 2 * count), drain(GROUP)]);
-        pace(script)
-    };
-
-    // More keys than a cache of partitions holds come between the two uses of each key.
-    let key_moves = [vec![create(TOPIC, 7)], publish_keys(2 * SEVERAL)].concat();
-
-    check_corners(property, &[pace(max_messages_is_misread), key_moves], holds)
-        .and_then(|| property.sizes(SEVERAL, long_poll_skips_messages, holds))
-        .and_then(|| property.burst(quick, MOST_PARTITIONS, batch_or_partition_is_cut, holds))
+        .and_then(|| reading_suite().check_progress(property))
 }
 
 /// R5, R6: groups work with any names, with many members, groups, topics and partitions, and after
@@ -169,19 +105,12 @@ pub fn groups_handle_unusual_names_and_sizes(property: &mut PropertyRunner<Scrip
     };
     let is_shared_by_all = |case: &Case<'_>| is_balanced(case).and_then(|()| has_no_idle_member(case));
 
-    membership_corners(property, MOST_MEMBERS, &obeys(STORED_SAFELY))
+    membership_corners(property, Demand::Progress, &obeys(STORED_SAFELY))
         .and_then(|| check_corners(property, &repeated_calls(), &obeys(STORED_SAFELY)))
         .and_then(|| check_names(property))
         .and_then(|| property.sizes(MOST_MEMBERS, last_members_stay_idle, is_shared_by_all))
         .and_then(|| property.sizes(MOST_PARTITIONS, last_partitions_stay_unused, is_shared_by_all))
-}
-
-/// Helper: checks `holds` on repeated departures, and on many members, groups and topics. The broker
-/// may be slow with more than `quick` partitions.
-pub fn membership_corners(property: &mut PropertyRunner<Script>, quick: u16, holds: Property<'_>) -> Verdict {
-    check_corners(property, &repeated_departures(), holds)
-        .and_then(|| property.burst(quick, MOST_MEMBERS, many_members_lose_messages, holds))
-        .and_then(|| property.burst(quick, MOST_MEMBERS, many_groups_and_topics_lose_messages, holds))
+        .and_then(|| membership_suite().check_progress(property))
 }
 
 /// Returns scripts in which a member names a topic twice, joins twice or leaves twice.
@@ -212,64 +141,16 @@ fn repeated_calls() -> Vec<Vec<Step>> {
     scripts
 }
 
-/// Returns scripts in which the two members of a group are away again and again, also together.
-fn repeated_departures() -> Vec<Vec<Step>> {
-    let absences = [ALICE, BOB].map(|client| Outage {
-        begin: vec![leave(client)],
-        end: vec![subscribe(client, &[TOPIC])],
-    });
-
-    // Each round ends with held messages, but acknowledges the older ones. A message that comes a
-    // third time may become a dead letter, and then proves nothing.
-    let work = |_| {
-        vec![
-            consume(ALICE, ALL),
-            consume(BOB, ALL),
-            publish(TOPIC, Some(0)),
-            publish(TOPIC, Some(1)),
-            poll(ALICE, 1),
-            poll(BOB, 1),
-        ]
-    };
-
-    let opening = [create(TOPIC, 2), subscribe(ALICE, &[TOPIC]), subscribe(BOB, &[TOPIC])];
-    let ending = [publish(TOPIC, None), drain(GROUP)];
-    let scripts = outages(&absences, MOST_FAULTS, work).into_iter();
-    scripts
-        .map(|faults| patient([&opening[..], &faults, &ending].concat()))
-        .collect()
-}
-
-/// Returns a script in which `count` members hold messages, and all but the last then leave.
-fn many_members_lose_messages(count: Slot) -> Vec<Step> {
-    let members = Vec::from_iter((0..count).map(member));
-
-    let mut script = vec![create(TOPIC, count)];
-    script.extend(members.iter().map(|client| subscribe(*client, &[TOPIC])));
-    script.extend(publish_keys(2 * members.len()));
-    script.extend(members.iter().map(|client| poll(*client, 1)));
-    script.extend(members[..members.len() - 1].iter().map(|client| leave(*client)));
-    script.push(drain(GROUP));
-    patient(script)
-}
-
-/// Returns a script in which one group reads `count` topics, and `count` groups read one topic.
-fn many_groups_and_topics_lose_messages(count: Slot) -> Vec<Step> {
-    let topics = Vec::from_iter(0..count);
-
-    let mut script = Vec::from_iter(topics.iter().map(|topic| create(*topic, 1)));
-    script.push(subscribe(ALICE, &topics));
-    script.extend((GROUP_B..count).map(|group| subscribe(Client { group, ..ALICE }, &[TOPIC])));
-    script.extend(topics.iter().map(|topic| publish(*topic, None)));
-    script.extend([consume(ALICE, ALL), rejoin(ALICE)]);
-    script.extend((0..count).map(drain));
-    patient(script)
-}
-
 /// R8, R7: the delivery guarantees hold with any timeout and message ID, with many held messages,
 /// and after repeated timeouts and rejections.
 pub fn redelivery_handles_unusual_timeouts_and_sizes(property: &mut PropertyRunner<Script>) -> Verdict {
-    let redelivers = obeys(&[Rule::Storage, Rule::Delivery, Rule::NoDuplicate, Rule::Rejection]);
+    let redelivers = obeys(&[
+        Rule::Storage,
+        Rule::Delivery,
+        Rule::Drain,
+        Rule::NoDuplicate,
+        Rule::Rejection,
+    ]);
     let long_redelivery_is_shuffled = |timeout_ms| {
         let poll_all = timed(timeout_ms, &[poll(ALICE, SEVERAL)]);
         let calls = [&poll_all[..], &[outlast(timeout_ms)], &poll_all].concat();
@@ -281,7 +162,7 @@ pub fn redelivery_handles_unusual_timeouts_and_sizes(property: &mut PropertyRunn
         [empty_topic(), repeated(&round, count), vec![drain(GROUP)]].concat()
     };
 
-    let verdict = timeout_corners(property, &redelivers)
+    let verdict = timeout_corners(property, Demand::Progress, &redelivers)
         .and_then(|| check_corners(property, &long_timeouts(), &redelivers))
         .and_then(|| {
             property.corners(|property| {
@@ -296,7 +177,8 @@ pub fn redelivery_handles_unusual_timeouts_and_sizes(property: &mut PropertyRunn
         .and_then(|| property.sizes(usize::from(MOST_MEMBERS), rejections_run_out, &redelivers))
         .and_then(|| check_returned_backlogs(property))
         .and_then(|| check_ids_with_exactly_once(property))
-        .and_then(|| check_corners(property, &long_streams(), &redelivers));
+        .and_then(|| check_corners(property, &long_streams(), &redelivers))
+        .and_then(|| timeout_suite().check_progress(property));
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 
@@ -323,42 +205,6 @@ fn long_timeouts() -> Vec<Vec<Step>> {
         scripts.push(configured(ack_timeout(timeout_ms), long_timeout_is_cut));
     }
     scripts
-}
-
-/// Helper: checks `holds` on repeated timeouts, and on many messages and partitions that time out
-/// together.
-pub fn timeout_corners(property: &mut PropertyRunner<Script>, holds: Property<'_>) -> Verdict {
-    let round = [publish(TOPIC, None), poll(ALICE, 1), linger(WAIT_MS), drain(GROUP)];
-    let timeouts_run_out = [empty_topic(), repeated(&round, MOST_FAULTS)].concat();
-    let mut scripts = vec![configured(ack_timeout(BRIEF_MS), timeouts_run_out)];
-
-    let long_redelivery_is_cut = |count| {
-        configured(
-            ack_timeout(BRIEF_MS),
-            published(count, &[poll(ALICE, count), linger(WAIT_MS), drain(GROUP)]),
-        )
-    };
-
-    // Each partition has a message that has timed out, and a new message behind it.
-    let hold_all = [poll(ALICE, ALL), poll(ALICE, ALL)];
-    // A drain polls too few messages at once to reach a second partition.
-    let poll_late = [linger(WAIT_MS), poll(ALICE, ALL), drain(GROUP)];
-
-    let mut only_one_topic_times_out = two_topics(1, &hold_all);
-    only_one_topic_times_out.extend([publish(TOPIC, None), publish(TOPIC_B, None)]);
-    only_one_topic_times_out.extend_from_slice(&poll_late);
-    scripts.push(configured(ack_timeout(BRIEF_MS), only_one_topic_times_out));
-
-    let only_some_partitions_time_out = |partitions: u8| {
-        let messages = Vec::from_iter((0..partitions).map(|key| publish(TOPIC, Some(key))));
-        let start = [create(TOPIC, partitions.into()), subscribe(ALICE, &[TOPIC])];
-        let script = [&start[..], &messages, &hold_all, &messages, &poll_late].concat();
-        configured(ack_timeout(BRIEF_MS), script)
-    };
-
-    check_corners(property, &scripts, holds)
-        .and_then(|| property.sizes(SEVERAL, long_redelivery_is_cut, holds))
-        .and_then(|| property.sizes(MOST_LATE_PARTITIONS, only_some_partitions_time_out, holds))
 }
 
 /// R11, R9: seeks and commits work with large offsets and partition numbers, and with any topic
@@ -401,7 +247,13 @@ pub fn offsets_handle_large_values_and_unusual_names(property: &mut PropertyRunn
 
     let verdict = check_corners(property, &[number_is_cut], &obeys(SEEKING))
         .and_then(|| property.sizes(MANY, far_seek_misses, obeys(SEEKING)))
-        .and_then(|| property.sizes(SEVERAL, large_commit_is_cut, obeys(&[Rule::Commit, Rule::Delivery])))
+        .and_then(|| {
+            property.sizes(
+                SEVERAL,
+                large_commit_is_cut,
+                obeys(&[Rule::Commit, Rule::Delivery, Rule::Drain]),
+            )
+        })
         .and_then(|| check_commits_with_names(property));
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
@@ -451,6 +303,7 @@ pub fn flow_control_handles_any_limit(property: &mut PropertyRunner<Script>) -> 
 pub fn cleanup_handles_any_retention_and_size(property: &mut PropertyRunner<Script>) -> Verdict {
     let is_right = obeys(&[
         Rule::Storage,
+        Rule::Drain,
         Rule::Retention,
         Rule::Numbering,
         Rule::Position,
@@ -468,34 +321,14 @@ pub fn cleanup_handles_any_retention_and_size(property: &mut PropertyRunner<Scri
     ];
     let large_count_is_cut = |retention_ms| count_misses_messages(retention_ms, SEVERAL);
 
-    let verdict = retention_corners(property, prompt, &is_right)
+    let verdict = retention_corners(property, &is_right)
         .and_then(|| check_corners(property, &zero_disables_the_retention, &is_right))
         .and_then(|| property.sizes(MANY, |count| expire(BRIEF_MS, count), &is_right))
         .and_then(|| {
             property.corners(|property| check_in_time(property, FIRST_RETENTION_MS, &large_count_is_cut, &counts_all))
-        });
+        })
+        .and_then(|| retention_suite().check_progress(property));
     require_delivery(property, Semantics::AtLeastOnce, verdict)
-}
-
-/// Helper: checks `holds` on long retentions of the broker and of a topic.
-pub fn retention_corners(property: &mut PropertyRunner<Script>, pace: Pace, holds: Property<'_>) -> Verdict {
-    let long_retention_is_cut = |retention_ms| {
-        vec![
-            retention(retention_ms),
-            create(TOPIC, 1),
-            create_with_retention(TOPIC_B, retention_ms),
-            subscribe(ALICE, &[TOPIC, TOPIC_B]),
-            publish(TOPIC, None),
-            publish(TOPIC_B, None),
-            cleanup(),
-            consume(ALICE, 1),
-            drain(GROUP),
-        ]
-    };
-
-    let retentions_ms = long_durations_ms(DEFAULT_RETENTION_MS).into_iter();
-    let scripts = Vec::from_iter(retentions_ms.map(long_retention_is_cut).map(pace));
-    check_corners(property, &scripts, holds)
 }
 
 /// R3, R1, R13: size limits, settings and statistics are right with any value and topic name, with

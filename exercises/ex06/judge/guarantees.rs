@@ -32,7 +32,7 @@ pub fn at_most_once_never_repeats(property: &mut PropertyRunner<Script>) -> Verd
 
     let verdict = property.cases(HISTORIES).forall(
         with_suffix(after(setup, steps, 30), &[wait(), drain(GROUP)]),
-        obeys(&[Rule::Delivery]),
+        obeys(&[Rule::Delivery, Rule::Drain]),
     );
     require_delivery(property, Semantics::AtMostOnce, verdict)
 }
@@ -90,7 +90,7 @@ pub fn exactly_once_delivers_each_message_once(property: &mut PropertyRunner<Scr
 
     let verdict = property
         .cases(CASES)
-        .forall(scripts, obeys(&[Rule::Delivery, Rule::NoDuplicate]));
+        .forall(scripts, obeys(&[Rule::Delivery, Rule::Drain, Rule::NoDuplicate]));
     require_delivery(property, Semantics::ExactlyOnce, verdict)
 }
 

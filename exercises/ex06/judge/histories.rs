@@ -1,43 +1,22 @@
-//! Generates the histories of the critical checks.
+//! Generates the histories of the suites.
 //!
 //! A history opens with two topics and a member in each group, and goes on with random moves.
 //!
-//! Members leave only in the histories of the membership check, so that a mistake in `leave_group`
+//! Members leave only in the histories of the membership suite, so that a mistake in `leave_group`
 //! fails no other critical check. These histories end with a *handover*: all members leave, and a
-//! new member of each group must receive every message that was not acknowledged.
+//! new member of each group reads the messages that were not acknowledged.
 
 use ex06_protocol::{Client, Slot, Step, WAIT_MS, steps::*};
-use judge::Epilogue;
 use proptest::{bool::weighted, collection::vec, prelude::*, sample::select};
 
-use crate::judge::generators::{CONSUMERS, any_consumer, key, one_of_two_topics, publishing_to};
+use crate::judge::generators::{CONSUMERS, KEYS, any_consumer, key, one_of_two_topics, publishing_to};
 use crate::judge::moves::{Moves, Part, moves_with_departures, moves_with_joins, rejecting_moves, steady_moves};
 use crate::judge::scenarios::{create_with_retention, subscribe};
 use crate::judge::timing::{LONG_DEADLINE_MS, LONG_RETENTION_MS, outlast_long_deadline};
-use crate::judge::{ALICE, ALICE_IN_B, BOB, BRIEF_MS, CAROL, GROUP, GROUP_B, TOPIC, TOPIC_B, TOPIC_C};
+use crate::judge::{ALICE, ALICE_IN_B, BOB, BRIEF_MS, CAROL, TOPIC, TOPIC_B, TOPIC_C};
 
 /// A `max_unacked_messages` that polls often reach.
 pub const LOW_LIMIT: u8 = 2;
-
-/// After each history, a short acknowledgement timeout passes and a cleanup runs. Then each group
-/// is drained again.
-pub const TIME_GOES_ON: Epilogue<Step> = Epilogue {
-    pass_time: outlast_timeout_and_clean_up,
-    is_query: |step| matches!(step, Step::drain { .. }),
-};
-
-/// Returns a pause past the timeout that `history` configures, if any, and a cleanup.
-fn outlast_timeout_and_clean_up(history: &[Step]) -> Vec<Step> {
-    match history.first() {
-        Some(Step::ack_timeout {
-            millis: LONG_DEADLINE_MS,
-        }) => vec![outlast_long_deadline(), cleanup_at_once()],
-        Some(Step::ack_timeout { millis } | Step::ack_timeout_and_limit { millis, .. }) => {
-            vec![linger(millis + WAIT_MS), cleanup_at_once()]
-        }
-        _ => vec![cleanup_at_once()],
-    }
-}
 
 /// Generates a script that consists of the `parts`, in order.
 fn concatenate(parts: Vec<Part>) -> Part {
@@ -164,10 +143,11 @@ pub fn histories_with_old_messages() -> Part {
 }
 
 /// Generates histories in whose middle all messages so far expire. The second half is timed, so
-/// its messages must survive its cleanups. They outlive only one drain, so one group is drained.
+/// its messages must survive its cleanups. New messages follow the last cleanup, and show a loss.
 pub fn histories_with_expiry() -> Part {
     let mut moves = steady_moves(2);
     moves.add(4, Just(cleanup_at_once()));
+    let new_messages = Vec::from_iter((0..KEYS).map(|key| publish(TOPIC, Some(key))));
 
     concatenate(vec![
         always(&[retention(LONG_RETENTION_MS)]),
@@ -175,38 +155,36 @@ pub fn histories_with_expiry() -> Part {
         moves.sequence(),
         always(&[outlast_long_deadline(), outlast_long_deadline(), start_stopwatch()]),
         moves.sequence(),
-        select(vec![vec![drain(GROUP)], vec![drain(GROUP_B)]]).boxed(),
+        always(&new_messages),
+        drains(2),
         always(&[is_within(LONG_RETENTION_MS)]),
     ])
 }
 
 /// Generates histories in which held messages time out at each pause. Half of them have a low
-/// limit on unacknowledged messages. These have one group, because a broker may apply the limit to
-/// all groups of a consumer together.
+/// limit on unacknowledged messages.
 pub fn histories_with_timeouts() -> Part {
-    let unlimited = histories_with_pauses(ack_timeout(BRIEF_MS), 2);
-    let limited = histories_with_pauses(ack_timeout_and_limit(BRIEF_MS, LOW_LIMIT), 1);
-    prop_oneof![unlimited, limited].boxed()
-}
+    let configurations = select(vec![
+        vec![ack_timeout(BRIEF_MS)],
+        vec![ack_timeout_and_limit(BRIEF_MS, LOW_LIMIT)],
+    ]);
 
-/// Generates `configuration`, an opening, moves with pauses, and drains, in `group_count` groups.
-fn histories_with_pauses(configuration: Step, group_count: Slot) -> Part {
-    let mut moves = moves_with_joins(group_count);
+    let mut moves = moves_with_joins(2);
     moves.add(3, (WAIT_MS..2 * WAIT_MS).prop_map(linger));
 
     concatenate(vec![
-        always(&[configuration]),
-        opening(group_count),
+        configurations.boxed(),
+        opening(2),
         moves.sequence(),
         // All held messages time out, so no member stays at its limit.
         always(&[linger(WAIT_MS)]),
-        drains(group_count),
+        drains(2),
     ])
 }
 
 /// Generates histories of two `AtLeastOnce` groups with one member each. They have two timed
 /// rounds, whose acknowledgements therefore beat the timeout. The timeout passes between the
-/// rounds, and again in the epilogue. The model does not count that time, so it allows these
+/// rounds, and again in the aftermath. The model does not count that time, so it allows these
 /// redeliveries but demands none.
 pub fn histories_with_timely_acknowledgements() -> Part {
     const READERS: [Client; 2] = [ALICE, ALICE_IN_B];
@@ -222,8 +200,7 @@ pub fn histories_with_timely_acknowledgements() -> Part {
         moves.sequence(),
         always(&[is_within(LONG_DEADLINE_MS), outlast_long_deadline(), start_stopwatch()]),
         moves.sequence(),
-        // After `linger`, the drains wait for a broker that backs off.
-        always(&[is_within(LONG_DEADLINE_MS), linger(0)]),
+        always(&[is_within(LONG_DEADLINE_MS)]),
         drains(2),
     ])
 }

@@ -1,28 +1,23 @@
-//! Brokers that need real time to redeliver, because a thread of their own looks for timeouts.
+//! Brokers that redeliver late, for example because a thread of their own looks for timeouts.
 //!
-//! The step `linger` advances the clocks, but wakes no such thread. Real pauses in every history
-//! would take too long, so these brokers get one script instead.
+//! The step `linger` advances the clocks, but wakes no such thread. A new message would then seem to
+//! skip one that has timed out. So these brokers get only a plain script, with a real pause.
 
 use std::cell::Cell;
 
 use ex06_protocol::{Response, Script, steps::*};
 use judge::{PropertyRunner, Verdict, shrink};
 
-use crate::judge::requirements::timeouts_are_safe;
 use crate::judge::scenarios::{configured, published};
-use crate::judge::timing::{FIRST_TIMEOUT_MS, check_in_time, timed};
+use crate::judge::timing::FIRST_TIMEOUT_MS;
 use crate::judge::{ALICE, Case, GROUP};
 
-/// The longest real delay of a redelivery that the script waits for. It outlasts a thread that
-/// wakes once a second.
-const PATIENCE_MS: u64 = 1250;
+/// A real pause that outlasts a thread that wakes once a second.
+pub const THREAD_DELAY_MS: u64 = 1250;
 
-/// Helper: runs `check` if the broker redelivers as soon as its clocks have advanced. Otherwise
-/// requires that exactly the unacknowledged messages come again after a long, real pause.
-pub fn check_unless_late(
-    property: &mut PropertyRunner<Script>,
-    check: fn(&mut PropertyRunner<Script>) -> Verdict,
-) -> Verdict {
+/// Returns the verdict of a few probes, and whether some message did not come again as soon as the
+/// clocks had advanced past its timeout.
+pub fn probe_lateness(property: &mut PropertyRunner<Script>) -> (Verdict, bool) {
     // A thread may wake by chance in one probe.
     let probes = [1, 2, 3].map(|factor| {
         let calls = [poll(ALICE, 1), linger(0), drain(GROUP)];
@@ -37,17 +32,6 @@ pub fn check_unless_late(
         Ok(())
     };
 
-    let real_pause = |timeout_ms| {
-        let mut calls = timed(timeout_ms, &[poll(ALICE, 3), acknowledge_up_to(ALICE, 1)]);
-        calls.extend([linger(timeout_ms + PATIENCE_MS), drain(GROUP)]);
-        configured(ack_timeout(timeout_ms), published(3, &calls))
-    };
-
-    property.every(shrink::never(probes), note_lateness).and_then(|| {
-        if is_late.get() {
-            check_in_time(property, FIRST_TIMEOUT_MS, &real_pause, &timeouts_are_safe)
-        } else {
-            check(property)
-        }
-    })
+    let verdict = property.every(shrink::never(probes), note_lateness);
+    (verdict, is_late.get())
 }

@@ -24,7 +24,7 @@ use crate::judge::{Case, DEFAULT_ACK_TIMEOUT_MS, DEFAULT_MAX_UNACKED, DEFAULT_RE
 use group::Group;
 use publishing::{Message, Topic};
 use rules::Report;
-pub use rules::{BrokenRule, IN_ORDER, NOTHING_LOST, Rule, SAFE, SEEKING};
+pub use rules::{BrokenRule, DRAINED_SAFELY, IN_ORDER, NOTHING_LOST, Rule, SAFE, SEEKING};
 use time::Clock;
 
 /// The messages of each partition, in the order of publication.

@@ -1,5 +1,4 @@
-//! The moves from which the critical checks build their histories. A *move* is a short run of
-//! steps.
+//! The moves from which histories are built. A *move* is a short run of steps.
 
 use ex06_protocol::{Client, Slot, Step, steps::*};
 use proptest::{collection::vec, prelude::*, sample::select, strategy::Union};

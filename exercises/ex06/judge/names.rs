@@ -3,26 +3,17 @@
 //! Each partition has one possible owner, and all members join before anything is published. So the
 //! results are determined, also in a shrunk script.
 
-use ex06_protocol::{Reader, Record, Response, Script, Semantics, Step, steps::*};
+use ex06_protocol::{Reader, Script, Semantics, Step, steps::*};
 use judge::generators::{Alphabet, texts};
-use judge::{PropertyRunner, Verdict, Violation, ensure, matches_reference};
+use judge::{PropertyRunner, Verdict, matches_reference};
 
-use crate::judge::timing::patient;
-use crate::judge::{Case, SEVERAL};
+use crate::judge::SEVERAL;
 
-/// Everyday names that stay distinct in a design that ignores case or matches by prefix.
-const DISTINCT_NAMES: [&str; 4] = ["Orders", "payments.eu", "user-events", "été"];
-
-/// Returns a reader for each unusual text.
+/// Returns a reader for each unusual text. `reader_of` gives its group, consumer and topic.
 fn readers(reader_of: fn(&str) -> [&str; 3]) -> Vec<Reader> {
-    readers_named(&texts(Alphabet::Any, SEVERAL), reader_of)
-}
-
-/// Returns a reader for each of the `names`. `reader_of` gives its group, consumer and topic.
-fn readers_named(names: &[String], reader_of: fn(&str) -> [&str; 3]) -> Vec<Reader> {
     let mut readers = Vec::new();
-    for name in names {
-        let [group, consumer, topic] = reader_of(name).map(str::to_owned);
+    for name in texts(Alphabet::Any, SEVERAL) {
+        let [group, consumer, topic] = reader_of(&name).map(str::to_owned);
         readers.push(Reader { group, consumer, topic });
     }
     readers
@@ -79,27 +70,6 @@ fn ids_are_confused(semantics: Semantics) -> Vec<Step> {
     script
 }
 
-/// Helper: requires that no message is lost or repeated for a reader with the [`DISTINCT_NAMES`].
-pub fn check_distinct_names(property: &mut PropertyRunner<Script>) -> Verdict {
-    let readers = readers_named(&DISTINCT_NAMES.map(str::to_owned), |name| [name; 3]);
-    let scripts = readers.iter().map(name_is_changed).map(patient);
-    property.corners(|property| property.every(scripts, delivers_what_it_accepts))
-}
-
-/// Returns a script in which `reader` acknowledges its first message, and resumes at the second.
-/// Each poll finds one message, so the size of a batch does not matter.
-fn name_is_changed(reader: &Reader) -> Vec<Step> {
-    vec![
-        subscribe_named(reader.clone(), Semantics::AtLeastOnce),
-        publish_named(reader.topic.clone(), "m1".to_owned()),
-        poll_named(reader.clone()),
-        acknowledge_named(reader.clone()),
-        publish_named(reader.topic.clone(), "m2".to_owned()),
-        rejoin_named(reader.clone()),
-        poll_named(reader.clone()),
-    ]
-}
-
 /// Helper: checks deliveries with unusual names, many of which resemble each other.
 pub fn check_names(property: &mut PropertyRunner<Script>) -> Verdict {
     let scripts = [
@@ -142,27 +112,4 @@ pub fn check_topics_with_names(property: &mut PropertyRunner<Script>) -> Verdict
     deletion_hits_another_topic.push(list_topics());
 
     property.corners(|property| property.every([deletion_hits_another_topic], matches_reference))
-}
-
-/// Requires that each poll delivers the message that the reference delivers, until the broker
-/// refuses a call. Refusing a name does no harm.
-fn delivers_what_it_accepts(case: &Case<'_>) -> Result<(), Violation> {
-    let ids = |records: &[Record]| Vec::from_iter(records.iter().map(|record| record.id.clone()));
-
-    for (at, _, response) in case.steps() {
-        match (response, &case.expected()[at]) {
-            (Response::poll_named(Ok(actual)), Response::poll_named(Ok(expected))) => {
-                ensure!(ids(actual) == ids(expected), case.wrong_response(at));
-            }
-            (
-                Response::subscribe_named(Err(_))
-                | Response::publish_named(Err(_))
-                | Response::acknowledge_named(Err(_))
-                | Response::rejoin_named(Err(_)),
-                _,
-            ) => break,
-            _ => {}
-        }
-    }
-    Ok(())
 }

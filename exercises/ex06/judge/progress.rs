@@ -4,7 +4,6 @@ use ex06_protocol::{Response, Script, Semantics, steps::*, topic_name};
 use judge::{Progress, PropertyRunner, Verdict};
 
 use crate::judge::scenarios::{create_with_retention, published};
-use crate::judge::timing::patient;
 use crate::judge::{ALICE, BRIEF_MS, GROUP, PARTITION, TOPIC};
 
 /// Turns a passing `verdict` into a failure unless a published message is delivered to a consumer
@@ -23,7 +22,7 @@ pub fn require_delivery(property: &mut PropertyRunner<Script>, semantics: Semant
 /// Turns a passing `verdict` of a critical check into a failure unless a published message is
 /// delivered, even if late.
 pub fn require_eventual_delivery(property: &mut PropertyRunner<Script>, verdict: Verdict) -> Verdict {
-    let script = patient(published(1, &[drain(GROUP)]));
+    let script = published(1, &[allow_pauses(), drain(GROUP)]);
 
     let is_drained = |response: &Response| match response {
         Response::drain(drained) => drained.records().any(|record| record.topic == topic_name(TOPIC)),

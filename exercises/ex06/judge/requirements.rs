@@ -1,5 +1,4 @@
-//! The properties of the critical histories. They enforce the same rules, and differ in the
-//! requirement that a failure names.
+//! The properties of the critical checks. They differ in the requirement that a failure names.
 //!
 //! A wrong delivery may come from any earlier call. Shrinking leaves only the calls that matter, so
 //! the remaining calls decide the requirement.
@@ -8,16 +7,20 @@ use ex06_protocol::Step;
 use judge::Violation;
 
 use crate::judge::Case;
-use crate::judge::model::{Rule, SAFE, first_broken_rule};
+use crate::judge::model::{DRAINED_SAFELY, Rule, SAFE, first_broken_rule};
 
 /// Enforces the invariants on `case`. A wrong delivery is reported as a breach of `requirement`.
+///
+/// Silence counts only in a script that waits for its messages.
 fn is_safe(case: &Case<'_>, requirement: &str) -> Result<(), Violation> {
-    let Some(broken) = first_broken_rule(case, SAFE) else {
+    let is_patient = has_step(case, |step| matches!(step, Step::allow_pauses {}));
+    let rules = if is_patient { DRAINED_SAFELY } else { SAFE };
+    let Some(broken) = first_broken_rule(case, rules) else {
         return Ok(());
     };
 
     match broken.rule {
-        Rule::Delivery => Err(broken.violation.rule(requirement)),
+        Rule::Delivery | Rule::Drain => Err(broken.violation.rule(requirement)),
         _ => Err(broken.violation),
     }
 }

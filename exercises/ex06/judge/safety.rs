@@ -1,156 +1,134 @@
-//! The critical check of order and loss in a partition, and the function with which critical checks
-//! run their histories.
+//! The critical checks of order, membership and timeouts.
+//!
+//! Each begins with a few *plain scripts*, which follow the statement's example and the public tests.
+//! Only these demand progress, and they call `allow_pauses` to wait for it. All other scripts fail
+//! only on evidence of harm.
 
-use ex06_protocol::{Script, Slot, Step, steps::*};
-use judge::{PropertyRunner, Verdict, Violation};
-use proptest::strategy::Strategy;
+use ex06_protocol::{Script, Step, WAIT_MS, steps::*};
+use judge::{PropertyRunner, Verdict, shrink};
 
-use crate::judge::bursts::check_publishing_bursts;
-use crate::judge::corners::{QUICK_PARTITIONS, reading_corners, retention_corners};
-use crate::judge::histories::{
-    LOW_LIMIT, TIME_GOES_ON, histories_with_batches, histories_with_brief_retention, histories_with_expiry,
-    histories_with_old_messages,
-};
-use crate::judge::moves::Part;
-use crate::judge::progress::require_eventual_delivery;
-use crate::judge::requirements::delivery_is_safe;
-use crate::judge::scenarios::{configured, create_with_retention, published, repeated, subscribe};
-use crate::judge::timing::{LONG_RETENTION_MS, outlast_long_deadline, patient, timed};
-use crate::judge::{
-    ALICE, ALICE_IN_B, ALICE_IN_C, BRIEF_MS, Case, FEW_CASES, GROUP, GROUP_B, GROUP_C, SLEEPING_CASES, TIMED_CASES,
-    TOPIC, TOPIC_B,
-};
+use crate::judge::bursts::{check_departure_burst, check_publishing_burst};
+use crate::judge::demand::Demand;
+use crate::judge::generators::KEYS;
+use crate::judge::groups::share_one_topic;
+use crate::judge::lateness::{THREAD_DELAY_MS, probe_lateness};
+use crate::judge::progress::{require_acknowledge_and_leave, require_eventual_delivery};
+use crate::judge::requirements::{delivery_is_safe, membership_is_safe, timeouts_are_safe};
+use crate::judge::scenarios::{configured, published, subscribe, two_topics};
+use crate::judge::shared_corners::{membership_corners, reading_corners, retention_corners, timeout_corners};
+use crate::judge::suites::{membership_suite, reading_suite, retention_suite, timeout_suite};
+use crate::judge::timing::{FIRST_TIMEOUT_MS, check_in_time, timed};
+use crate::judge::{ALICE, ALL, BOB, GROUP, TOPIC};
 
-/// The number of histories for each pair of features, such as rejections and a limit.
-pub const PAIR_CASES: u32 = 48;
-
-/// A generator of histories, and the number of histories that a check takes from it.
-pub struct Sample {
-    pub cases: u32,
-    pub histories: Part,
+/// Returns `script`, and a drain that must deliver the remaining messages within a minute each.
+fn then_wait_for_the_rest(mut script: Vec<Step>) -> Vec<Step> {
+    script.extend([allow_pauses(), drain(GROUP)]);
+    script
 }
 
-/// Checks `is_safe` on the histories of each sample, after which time goes on.
-pub fn check_histories(
-    property: &mut PropertyRunner<Script>,
-    samples: Vec<Sample>,
-    is_safe: fn(&Case<'_>) -> Result<(), Violation>,
-) -> Verdict {
-    property.epilogue(TIME_GOES_ON);
-
-    let mut verdict = Verdict::Passed;
-    for sample in samples {
-        let histories = sample.histories.prop_map(patient);
-        verdict = verdict.and_then(|| property.cases(sample.cases).forall(histories, is_safe));
-    }
-    verdict
+/// Returns the steps in which `member_count` members share two partitions, which get a few keys.
+fn two_partitions(member_count: usize) -> Vec<Step> {
+    let mut script = share_one_topic(2, member_count);
+    script.extend((0..KEYS).map(|key| publish(TOPIC, Some(key))));
+    script
 }
 
 /// R4, R2, R12: each group receives the messages of a partition once and in order.
 pub fn partitions_are_delivered_in_order_without_loss(property: &mut PropertyRunner<Script>) -> Verdict {
-    let samples = vec![
-        Sample {
-            cases: FEW_CASES,
-            histories: histories_with_batches(),
-        },
-        Sample {
-            cases: SLEEPING_CASES,
-            histories: histories_with_brief_retention(),
-        },
-        Sample {
-            cases: PAIR_CASES,
-            histories: histories_with_old_messages(),
-        },
-        Sample {
-            cases: TIMED_CASES,
-            histories: histories_with_expiry(),
-        },
-    ];
-    let fixed = [reading_mistakes(), retention_mistakes()].concat();
+    let reading_goes_on = published(3, &[poll(ALICE, 2), acknowledge(ALICE), publish(TOPIC, None)]);
+    let plain = [reading_goes_on, two_partitions(1)].map(then_wait_for_the_rest);
 
-    let verdict = reading_corners(property, patient, QUICK_PARTITIONS, &delivery_is_safe)
-        .and_then(|| retention_corners(property, patient, &delivery_is_safe))
-        .and_then(|| check_histories(property, samples, delivery_is_safe))
-        .and_then(|| property.every(fixed.into_iter().map(patient), delivery_is_safe))
-        .and_then(|| check_publishing_bursts(property));
-
+    let verdict = property
+        .every(shrink::never(plain), delivery_is_safe)
+        .and_then(|| reading_suite().check_safety(property, &delivery_is_safe))
+        .and_then(|| retention_suite().check_safety(property, &delivery_is_safe))
+        .and_then(|| reading_corners(property, Demand::Safety, &delivery_is_safe))
+        .and_then(|| retention_corners(property, &delivery_is_safe))
+        .and_then(|| check_publishing_burst(property, Demand::Safety));
     require_eventual_delivery(property, verdict)
 }
 
-/// Returns scripts for mistakes that need many keys, or a low limit.
-fn reading_mistakes() -> Vec<Vec<Step>> {
-    const KEY_COUNT: u8 = 32;
-
-    let second_creation_empties_the_topic = published(2, &[create(TOPIC, 1), drain(GROUP)]);
-    let acknowledgement_frees_no_room = published(7, &[drain(GROUP)]);
-    let poll_over_the_limit_skips_messages =
-        published(4, &[poll(ALICE, 3), poll(ALICE, 1), acknowledge(ALICE), drain(GROUP)]);
-
-    let publish_each_key = Vec::from_iter((0..KEY_COUNT).map(|key| publish(TOPIC, Some(key))));
-    let new_topic_or_member_moves_keys = [
-        vec![create(TOPIC, 5)],
-        publish_each_key.clone(),
-        vec![create(TOPIC_B, 2), subscribe(ALICE, &[TOPIC])],
-        publish_each_key,
-        vec![drain(GROUP)],
+/// R8, R5, R6: as members come and go, a group receives again exactly the messages that it has not
+/// acknowledged.
+pub fn membership_changes_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
+    let hold_one = published(2, &[poll(ALICE, 2), acknowledge_up_to(ALICE, 0)]);
+    let successor_joins_first = [hold_one.clone(), vec![subscribe(BOB, &[TOPIC]), leave(ALICE)]].concat();
+    let holder_leaves_first = [hold_one, vec![leave(ALICE), subscribe(BOB, &[TOPIC])]].concat();
+    let one_of_two_leaves = [two_partitions(2), vec![poll(BOB, 1), leave(BOB)]].concat();
+    let plain = [
+        two_partitions(2),
+        successor_joins_first,
+        holder_leaves_first,
+        one_of_two_leaves,
     ];
 
-    vec![
-        second_creation_empties_the_topic,
-        configured(limit_unacked(LOW_LIMIT.into()), acknowledgement_frees_no_room),
-        configured(limit_unacked(LOW_LIMIT.into()), poll_over_the_limit_skips_messages),
-        new_topic_or_member_moves_keys.concat(),
-    ]
+    let verdict = property
+        .every(shrink::never(plain.map(then_wait_for_the_rest)), membership_is_safe)
+        .and_then(|| membership_suite().check_safety(property, &membership_is_safe))
+        .and_then(|| membership_corners(property, Demand::Safety, &membership_is_safe))
+        .and_then(|| check_departure_burst(property, Demand::Safety));
+
+    let verdict = require_eventual_delivery(property, verdict);
+    require_acknowledge_and_leave(property, verdict)
 }
 
-/// Returns scripts for mistakes in `cleanup_expired`.
-fn retention_mistakes() -> Vec<Vec<Step>> {
-    let mut emptied_partition_reuses_offsets = vec![create_with_retention(TOPIC, BRIEF_MS)];
-    emptied_partition_reuses_offsets.extend(repeated(&[publish(TOPIC, None), cleanup()], 3));
+/// R8, R7: after a timeout, exactly the unacknowledged messages of `AtLeastOnce` come again.
+pub fn timeouts_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>) -> Verdict {
+    let (probed, is_late) = probe_lateness(property);
+    let delay_ms = if is_late { THREAD_DELAY_MS } else { WAIT_MS };
 
-    let cleanup_removes_consumed_messages = published(
-        0,
-        &[
-            subscribe(ALICE_IN_B, &[TOPIC]),
-            publish(TOPIC, None),
-            drain(GROUP),
-            cleanup(),
-            drain(GROUP_B),
-        ],
+    // Alice ends up holding a message, whatever the size of her batches.
+    let plain = |timeout_ms| {
+        let mut calls = timed(timeout_ms, &[poll(ALICE, 3), acknowledge_up_to(ALICE, 1)]);
+        calls.extend([poll(ALICE, 1), linger(timeout_ms + delay_ms)]);
+        then_wait_for_the_rest(configured(ack_timeout(timeout_ms), published(4, &calls)))
+    };
+
+    let mut verdict = probed.and_then(|| check_in_time(property, FIRST_TIMEOUT_MS, &plain, &timeouts_are_safe));
+    if !is_late {
+        verdict = verdict.and_then(|| check_timeouts(property));
+    }
+    require_eventual_delivery(property, verdict)
+}
+
+/// Helper: looks for harm in a broker that notices a timeout at once.
+fn check_timeouts(property: &mut PropertyRunner<Script>) -> Verdict {
+    let mut verdict = timeout_suite()
+        .check_safety(property, &timeouts_are_safe)
+        .and_then(|| timeout_corners(property, Demand::Safety, &timeouts_are_safe));
+
+    for script in [
+        acknowledged_redelivery_times_out,
+        second_acknowledged_partition_times_out,
+    ] {
+        verdict = verdict.and_then(|| {
+            property.corners(|property| check_in_time(property, FIRST_TIMEOUT_MS, &script, &timeouts_are_safe))
+        });
+    }
+    verdict
+}
+
+/// Returns a script that acknowledges messages of two partitions in one call and in time, and reads
+/// on after the timeout.
+fn second_acknowledged_partition_times_out(timeout_ms: u64) -> Vec<Step> {
+    let calls = [poll(ALICE, ALL), poll(ALICE, ALL), acknowledge(ALICE)];
+
+    let mut script = configured(ack_timeout(timeout_ms), two_topics(1, &timed(timeout_ms, &calls)));
+    script.extend([linger(timeout_ms + WAIT_MS), drain(GROUP)]);
+    script
+}
+
+/// Returns a script in which a message times out, is rejected, and is then acknowledged in time.
+/// The group reads on after another timeout.
+fn acknowledged_redelivery_times_out(timeout_ms: u64) -> Vec<Step> {
+    let mut script = configured(
+        ack_timeout(timeout_ms),
+        published(1, &[poll(ALICE, 1), linger(timeout_ms + WAIT_MS)]),
     );
-
-    vec![
-        emptied_partition_reuses_offsets,
-        cleanup_removes_consumed_messages,
-        cleanup_hides_retained_messages(GROUP),
-        cleanup_hides_retained_messages(GROUP_B),
-        cleanup_hides_retained_messages(GROUP_C),
-    ]
-}
-
-/// Returns a script in which a cleanup removes four messages and keeps two. Then `group` reads the
-/// partition. The first group holds a removed message, the second is new, and the third resumes at a
-/// removed offset.
-fn cleanup_hides_retained_messages(group: Slot) -> Vec<Step> {
-    let before_expiry = [
-        poll(ALICE, 1),
-        subscribe(ALICE_IN_C, &[TOPIC]),
-        poll(ALICE_IN_C, 1),
-        leave(ALICE_IN_C),
-    ];
-
-    let mut script = vec![retention(LONG_RETENTION_MS)];
-    script.extend(published(4, &before_expiry));
-    script.extend([outlast_long_deadline(), outlast_long_deadline()]);
-
-    let calls = [
-        publish(TOPIC, None),
-        publish(TOPIC, None),
-        cleanup_at_once(),
-        subscribe(ALICE_IN_B, &[TOPIC]),
-        subscribe(ALICE_IN_C, &[TOPIC]),
-        drain(group),
-    ];
-    script.extend(timed(LONG_RETENTION_MS, &calls));
+    script.extend(timed(
+        timeout_ms,
+        &[poll(ALICE, 1), nack(ALICE), poll(ALICE, 1), acknowledge(ALICE)],
+    ));
+    script.extend([linger(timeout_ms + WAIT_MS), drain(GROUP)]);
     script
 }

@@ -5,7 +5,7 @@ use judge::{PropertyRunner, Verdict, with_suffix};
 use proptest::{prelude::*, sample::select};
 
 use crate::judge::generators::{after, polling, polling_by, publishing};
-use crate::judge::model::{SAFE, SEEKING, obeys};
+use crate::judge::model::{DRAINED_SAFELY, SEEKING, obeys};
 use crate::judge::progress::{require_delivery, require_replay};
 use crate::judge::scenarios::{empty_topic, fill, subscribe};
 use crate::judge::{ALICE, ALICE_IN_B, CASES, FEW_CASES, GROUP, GROUP_B, TOPIC};
@@ -59,7 +59,7 @@ pub fn seeking_moves_one_partition_of_one_group(property: &mut PropertyRunner<Sc
     let ending = [drain(GROUP), drain(GROUP_B)];
     let verdict = property
         .cases(FEW_CASES)
-        .forall(with_suffix(scripts, &ending), obeys(SAFE));
+        .forall(with_suffix(scripts, &ending), obeys(DRAINED_SAFELY));
     require_replay(property, verdict)
 }
 

@@ -16,7 +16,7 @@ pub const FIRST_RETENTION_MS: u64 = 60;
 /// further attempts.
 pub const LONG_DEADLINE_MS: u64 = 5000;
 
-/// A retention that outlasts one patient drain, and that two [`outlast_long_deadline`] exceed.
+/// A retention that outlasts the drains of a history, and that two [`outlast_long_deadline`] exceed.
 pub const LONG_RETENTION_MS: u64 = 2 * LONG_DEADLINE_MS;
 
 /// The extra sleep after a deadline.
@@ -34,30 +34,6 @@ pub fn outlast(millis: u64) -> Step {
 /// Returns the step that advances the clocks past [`LONG_DEADLINE_MS`].
 pub fn outlast_long_deadline() -> Step {
     fast_forward(LONG_DEADLINE_MS + MARGIN_MS)
-}
-
-/// Either [`patient`] or [`prompt`], for scripts that critical and ordinary checks share.
-pub type Pace = fn(Vec<Step>) -> Vec<Step>;
-
-/// Returns `script` for a critical check, in which a message may come late.
-pub fn patient(mut script: Vec<Step>) -> Vec<Step> {
-    // The step that configures the broker stays first.
-    let is_configured = matches!(
-        script.first(),
-        Some(
-            Step::retention { .. }
-                | Step::ack_timeout { .. }
-                | Step::limit_unacked { .. }
-                | Step::ack_timeout_and_limit { .. }
-        )
-    );
-    script.insert(usize::from(is_configured), allow_pauses());
-    script
-}
-
-/// Returns `script` for an ordinary check, in which a message must come at once.
-pub fn prompt(script: Vec<Step>) -> Vec<Step> {
-    script
 }
 
 /// Returns `calls`, enclosed in the steps that tell whether they took less than `millis`.

@@ -5,7 +5,7 @@ use judge::{PropertyRunner, Verdict, matches_reference, with_suffix};
 use proptest::{collection::vec, prelude::*};
 
 use crate::judge::generators::{after, one_of_three_topics, one_of_two_topics, poll_size, publishing_to};
-use crate::judge::model::{IN_ORDER, SAFE, obeys};
+use crate::judge::model::{DRAINED_SAFELY, IN_ORDER, obeys};
 use crate::judge::progress::require_delivery;
 use crate::judge::scenarios::{subscribe, two_topics};
 use crate::judge::{ALICE, CASES, FEW_CASES, GROUP, TOPIC, TOPIC_B};
@@ -67,7 +67,7 @@ pub fn a_recreated_topic_is_read_from_its_beginning(property: &mut PropertyRunne
 
     let verdict = property
         .cases(CASES)
-        .forall(with_suffix(scripts, &[drain(GROUP)]), obeys(SAFE));
+        .forall(with_suffix(scripts, &[drain(GROUP)]), obeys(DRAINED_SAFELY));
     require_delivery(property, Semantics::AtLeastOnce, verdict)
 }
 

@@ -83,7 +83,7 @@ impl Model {
     /// messages came, no message may be missing.
     fn drain(&mut self, group: Slot, drained: &Drained) {
         for batch in &drained.batches {
-            self.allow_for_wait();
+            self.allow_for_slow_drain();
             self.deliver_all(
                 Client {
                     group,
@@ -93,7 +93,7 @@ impl Model {
             );
             self.group(group).acknowledge_all(batch.consumer, batch.is_acknowledged);
         }
-        self.allow_for_wait();
+        self.allow_for_slow_drain();
 
         // After a refused acknowledgement, a member may be at its limit.
         let is_acknowledged = drained.batches.iter().all(|batch| batch.is_acknowledged);
@@ -102,7 +102,7 @@ impl Model {
 
         if drained.is_complete && is_acknowledged && !may_be_waiting {
             let group = self.groups.entry(group).or_default();
-            group.check_nothing_is_missing(&self.logs, Rule::Delivery, &mut self.report);
+            group.check_nothing_is_missing(&self.logs, Rule::Drain, &mut self.report);
         }
     }
 

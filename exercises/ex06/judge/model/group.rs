@@ -148,6 +148,7 @@ impl Group {
                 state.give_back();
                 state.is_settled |= state.is_committed;
             }
+            state.is_owed |= state.late_holder == Some(consumer);
         }
     }
 

@@ -7,11 +7,12 @@ use judge::Violation;
 
 /// A rule that a check can enforce.
 ///
-/// The first three are the invariants. They accept any batch size, any error and gaps in offsets.
+/// The first three are the invariants. They accept any batch size, any error, silence and gaps in
+/// offsets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Rule {
-    /// No group loses a message, receives one out of order, or receives one that it has consumed. No
-    /// member receives a message that another member holds.
+    /// No group skips a message, or receives one that it has consumed. No member receives a message
+    /// that another member holds.
     Delivery,
     /// A key keeps its partition.
     Key,
@@ -24,6 +25,9 @@ pub enum Rule {
     /// [`Rule::Delivery`] demands the messages of an accepted `nack` again. Without this rule, a
     /// `nack` may do nothing.
     Rejection,
+    /// A drain delivers all remaining messages, unless the broker may be waiting for an
+    /// acknowledgement.
+    Drain,
     /// At the end of the script, each message of a subscribed topic is held or acknowledged.
     Completion,
     /// A partition is delivered exactly from the group's position, with the right offsets. This
@@ -76,8 +80,11 @@ impl Rule {
     }
 }
 
-/// The rules of the critical checks.
+/// The rules that only harm breaks, and never silence.
 pub const SAFE: &[Rule] = &[Rule::Delivery, Rule::Key, Rule::OffsetOrder];
+
+/// The rules of [`SAFE`], for scripts whose drains must also deliver.
+pub const DRAINED_SAFELY: &[Rule] = &[Rule::Delivery, Rule::Key, Rule::OffsetOrder, Rule::Drain];
 
 /// The rules for groups with several members, in a script that ends with a poll by each member.
 pub const NOTHING_LOST: &[Rule] = &[Rule::Delivery, Rule::NoDuplicate, Rule::Completion];

@@ -11,13 +11,16 @@ pub(super) struct State {
     /// The consumer that received the message last, until that consumer rejects it or leaves, or
     /// the message times out.
     pub holder: Option<Slot>,
+    /// The consumer that held the message when it timed out.
+    pub late_holder: Option<Slot>,
     /// Whether nothing has happened since the last delivery that could take the message from its
     /// holder.
     pub is_certain: bool,
     /// The message was given back, so it must come before messages that were never delivered.
     pub is_owed: bool,
-    /// The message has timed out while its holder was the only member, and nobody has joined,
-    /// acknowledged or rejected since. It must come before messages that were never delivered.
+    /// The message has timed out, the group had one member when time last passed, and nobody has
+    /// joined, acknowledged or rejected since. It must come before messages that were never
+    /// delivered.
     pub is_overdue: bool,
     /// A seek has moved the group back to the message, which has not been delivered since.
     pub is_replayed: bool,

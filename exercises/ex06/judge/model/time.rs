@@ -6,16 +6,14 @@
 
 use ex06_protocol::{Response, Step, WAIT_MS};
 
-use super::Model;
 use super::group::Group;
+use super::{Model, Rule};
 use crate::judge::{Case, DEFAULT_ACK_TIMEOUT_MS, DEFAULT_RETENTION_MS};
 
 #[derive(Default)]
 pub(super) struct Clock {
     /// The sum of the sleeps so far.
     pub now_ms: u64,
-    /// Whether drains wait for a message that does not come at once.
-    is_patient: bool,
     /// The current timed section, if any.
     section: Option<TimedSection>,
 }
@@ -36,7 +34,6 @@ impl Model {
             Step::sleep { millis } | Step::linger { millis } => self.let_time_pass(millis),
             // The model leaves this time out: a backoff may be a multiple of a long timeout.
             Step::fast_forward { .. } => {}
-            Step::allow_pauses {} => self.clock.is_patient = true,
             Step::start_stopwatch {} => {
                 self.end_timed_section();
                 if let Some(limit_ms) = confirmed_limit_ms(case, self.report.at) {
@@ -61,10 +58,10 @@ impl Model {
         }
     }
 
-    /// Records that a drain may have waited for a message. Outside a timed section, that outlasts
-    /// the default timeout, which may take held messages from the members of any group.
-    pub(super) fn allow_for_wait(&mut self) {
-        let may_time_out = self.clock.is_patient && self.clock.section.is_none();
+    /// Records that the polls of a drain may have slept past the default timeout, which takes held
+    /// messages from the members of any group. [`Rule::Drain`] and a timed section rule that out.
+    pub(super) fn allow_for_slow_drain(&mut self) {
+        let may_time_out = !self.report.enforces(Rule::Drain) && self.clock.section.is_none();
         if may_time_out {
             for group in self.groups.values_mut() {
                 group.doubt_holders();
@@ -132,9 +129,9 @@ impl Group {
         for state in self.all_states_mut() {
             let held_ms = now_ms - state.delivered_at_ms;
             if state.holder.is_some() && held_ms > timeout_ms {
-                state.holder = None;
-                state.is_overdue = must_come_first;
+                state.late_holder = state.holder.take();
             }
+            state.is_overdue = state.late_holder.is_some() && must_come_first;
         }
     }
 }
