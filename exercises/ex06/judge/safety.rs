@@ -91,10 +91,15 @@ pub fn timeouts_lose_and_repeat_no_message(property: &mut PropertyRunner<Script>
     require_eventual_delivery(property, verdict)
 }
 
-/// Helper: looks for harm in a broker that notices a timeout at once.
+/// Helper: checks a broker that notices a timeout at once.
 fn check_timeouts(property: &mut PropertyRunner<Script>) -> Verdict {
-    let mut verdict = timeout_suite()
-        .check_safety(property, &timeouts_are_safe)
+    // The consumer is at its limit, which is above the size of a drain's polls.
+    let fills_the_limit = published(4, &[poll(ALICE, 4), linger(FIRST_TIMEOUT_MS + WAIT_MS)]);
+    let plain = configured(ack_timeout_and_limit(FIRST_TIMEOUT_MS, 4), fills_the_limit);
+
+    let mut verdict = property
+        .every(shrink::never([then_wait_for_the_rest(plain)]), timeouts_are_safe)
+        .and_then(|| timeout_suite().check_safety(property, &timeouts_are_safe))
         .and_then(|| timeout_corners(property, Demand::Safety, &timeouts_are_safe));
 
     for script in [
