@@ -163,11 +163,14 @@ fn give_back(driver: &mut Driver, held: Vec<ConsumedMessage>, way: GiveBack) {
     }
 }
 
-/// Polls without acknowledging, until `limit` messages have come or a poll returns none.
+/// Polls without acknowledging, until `limit` messages have come or a poll returns no new one. More
+/// polls could turn the repeated messages into dead letters.
 fn poll_up_to(driver: &mut Driver, limit: usize) -> Vec<ConsumedMessage> {
     let mut received = Vec::new();
+    let mut ids = HashSet::new();
     while received.len() < limit {
-        let deliveries = call_poll(driver, READER, limit - received.len()).unwrap_or_default();
+        let mut deliveries = call_poll(driver, READER, limit - received.len()).unwrap_or_default();
+        deliveries.retain(|delivery| ids.insert(delivery.message.id.clone()));
         if deliveries.is_empty() {
             break;
         }

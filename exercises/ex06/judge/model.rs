@@ -150,8 +150,8 @@ impl Model {
                     self.report.give_up();
                 }
             },
-            // A broker that accepts the departure of a non-member may rebalance the group.
-            (Step::leave { client }, Response::leave(Ok(()))) => self.group(client.group).doubt_holders(),
+            // Whatever its result, the departure of a non-member may rebalance the group.
+            (Step::leave { client }, _) => self.group(client.group).doubt_holders(),
             (Step::rejoin { client }, Response::rejoin(result)) => self.rejoin(*client, result),
             (Step::join_again { client }, _) => self.group(client.group).doubt_holders(),
             (Step::rebalance { group }, _) => self.group(*group).doubt_holders(),

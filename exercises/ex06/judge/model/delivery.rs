@@ -108,6 +108,10 @@ impl Model {
 
     /// Checks and records the deliveries of one poll.
     fn deliver_all(&mut self, client: Client, records: &[Record]) {
+        if !self.report.enforces(Rule::NoDuplicate) {
+            self.group(client.group).allow_deferred_join(client.consumer);
+        }
+
         for record in records {
             match self.locate(client, record) {
                 Ok(index) => {

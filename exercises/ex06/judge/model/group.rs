@@ -24,6 +24,7 @@ pub(super) struct Member {
     /// member may or may not read it.
     pub deleted_topics: BTreeSet<String>,
     pub held: BTreeSet<Held>,
+    pub has_polled: bool,
 }
 
 impl Member {
@@ -121,6 +122,7 @@ impl Group {
             topics,
             deleted_topics: BTreeSet::new(),
             held: BTreeSet::new(),
+            has_polled: false,
         };
         self.members.insert(consumer, member);
 
@@ -129,6 +131,16 @@ impl Group {
 
         // The new member may poll before the broker has noticed the timeouts of another member.
         self.allow_unnoticed_timeouts();
+    }
+
+    /// Records a poll by `consumer`. As in Kafka, the rebalance of a join may wait for the first one.
+    pub fn allow_deferred_join(&mut self, consumer: Slot) {
+        if let Some(member) = self.members.get_mut(&consumer)
+            && !member.has_polled
+        {
+            member.has_polled = true;
+            self.doubt_holders();
+        }
     }
 
     /// Lets new messages come before those that have timed out so far. These must still come again.

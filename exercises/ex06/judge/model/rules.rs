@@ -19,8 +19,9 @@ pub enum Rule {
     /// The offsets of a partition increase.
     OffsetOrder,
 
-    /// [`Rule::Delivery`] also forbids a message that the same member still holds. `AtLeastOnce`
-    /// permits duplicates, so this is no invariant.
+    /// [`Rule::Delivery`] also forbids a message that the same member still holds, or that a new
+    /// member's first poll takes from another. `AtLeastOnce` permits duplicates, so this is no
+    /// invariant.
     NoDuplicate,
     /// [`Rule::Delivery`] demands the messages of an accepted `nack` again. Without this rule, a
     /// `nack` may do nothing.
