@@ -68,6 +68,12 @@ impl Scenario {
 
     /// Returns the first expectation that the responses of `case` violate.
     fn check_responses(&self, case: &Case<'_, Script>) -> Result<(), Violation> {
+        // The expectations hold only for the scenario's settings, which `new` may have refused.
+        let is_configured = case.steps().next().map(|(_, step, _)| step) == self.steps.first();
+        if matches!(self.steps.first(), Some(Step::configure { .. })) && !is_configured {
+            return Ok(());
+        }
+
         // The case lacks the steps that were dropped.
         let mut remaining = self.steps.iter().zip(&self.checks);
         for (at, step, response) in case.steps() {
