@@ -178,6 +178,7 @@ impl<'a> BuildPhase<'a> {
             let mut notes = crate_requests::note_extra_crates(&context, &crates);
             if errors.is_empty() {
                 notes.extend(crate_requests::request_build_script(&context, &admitted));
+                notes.extend(crate_requests::request_other_platform(&admitted));
             } else {
                 // The errors may show that a macro uses a further general crate.
                 let needed = plain.choose_crates(&admitted, &errors);

@@ -177,8 +177,9 @@ fn request_later_rust(errors: &[CompileError]) -> Option<Finding> {
     })
 }
 
-/// Returns a request at the first line of the student's own that has [`PLATFORM_CODE`].
-fn request_other_platform(admitted: &Admitted) -> Option<Finding> {
+/// Returns a request at the first line of the student's own that has [`PLATFORM_CODE`]. Such code may
+/// hide any function from the grader, so any failed check may be due to it.
+pub(super) fn request_other_platform(admitted: &Admitted) -> Option<Finding> {
     let starter = &admitted.exercise().starter.files;
     for (file, text) in admitted.sources().all_files() {
         let original = starter.get(&file).map(|it| String::from_utf8_lossy(it));

@@ -108,7 +108,7 @@ fn work_waits_if_rustc_calls_a_feature_unstable() {
 }
 
 #[test]
-fn work_waits_if_it_may_compile_only_on_another_platform() {
+fn work_waits_if_it_may_pass_only_on_another_platform() {
     let example = example();
     for (start, code, waits) in [
         ("use std::os::windows::ffi::OsStrExt;", ANSWER, true),
@@ -117,6 +117,7 @@ fn work_waits_if_it_may_compile_only_on_another_platform() {
             "pub fn answer() -> u8 { A }",
             true,
         ),
+        ("#[cfg(windows)]", ANSWER, true),
         ("#[cfg(windows)] fn pause() {}", ANSWER, false),
         ("// Not for target_os.\n", BROKEN, false),
     ] {
