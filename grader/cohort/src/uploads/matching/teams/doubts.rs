@@ -14,6 +14,14 @@ const MAX_USUAL_MEMBERS: usize = 6;
 /// The most digits of a number that names a team, even if it is a student's ID too.
 const MAX_TEAM_DIGITS: usize = 3;
 
+/// The fewest letters of a word that can identify a team or a person.
+const MIN_LETTERS: usize = 3;
+
+/// The words that many teams have in their names, without case and accents.
+const COMMON_WORDS: [&str; 11] = [
+    "and", "avec", "binome", "equipe", "group", "groupe", "les", "pair", "team", "the", "with",
+];
+
 /// The indices of the members of each team in the roster, by the team's name.
 type Teams<'a> = BTreeMap<&'a str, Vec<usize>>;
 
@@ -85,7 +93,7 @@ pub(super) fn note_possible_partners(
 }
 
 /// Returns the pairs of students of different `teams`, of whom the first is alone in a team. The name
-/// of that team is that of the second student, or of the second student's team in another spelling.
+/// of that team resembles the second student's name, or the name of the second student's team.
 fn list_possible_partners(candidates: &[Candidate<'_>], teams: &Teams<'_>) -> Vec<(usize, usize)> {
     let mut by_name: BTreeMap<String, Vec<usize>> = BTreeMap::new();
     for (index, candidate) in candidates.iter().enumerate() {
@@ -99,8 +107,9 @@ fn list_possible_partners(candidates: &[Candidate<'_>], teams: &Teams<'_>) -> Ve
         if let [member] = members[..]
             && candidates[member].has_team
         {
-            let named = by_name.get(&candidates[member].team.folded);
-            let others = named.into_iter().flatten().filter(|it| **it != member);
+            let keys = list_keys(candidates[member].team.exact);
+            let named = keys.iter().filter_map(|key| by_name.get(key));
+            let others = named.flatten().filter(|it| **it != member);
             pairs.extend(others.map(|&other| (member, other)));
         }
     }
@@ -114,6 +123,31 @@ fn list_names(candidate: &Candidate<'_>) -> Vec<String> {
     names.extend(candidate.identifiers.iter().map(|id| id.folded.clone()));
     names.retain(|name| name.len() > MAX_TEAM_DIGITS || name.parse::<u32>().is_err());
 
-    names.push(candidate.team.folded.clone());
+    if candidate.has_team {
+        names.extend(list_keys(candidate.team.exact));
+    }
     names
+}
+
+/// Returns the folded texts that another spelling of `team` may share: the whole name, and its
+/// numbers or else its words. `Team 03` has the key `3`, and `Les Crabes` the key `crabes`.
+fn list_keys(team: &str) -> Vec<String> {
+    let mut keys = vec![fold_spelling(team)];
+
+    if has_digit(team) {
+        let runs = team.split(|it: char| !it.is_ascii_digit());
+        let numbers = runs.filter_map(|digits| digits.parse::<u64>().ok());
+        keys.push(Vec::from_iter(numbers.map(|it| it.to_string())).join("."));
+        return keys;
+    }
+
+    for word in team
+        .split(|it: char| !it.is_alphabetic())
+        .map(fold_spelling)
+    {
+        if word.len() >= MIN_LETTERS && !COMMON_WORDS.contains(&word.as_str()) {
+            keys.push(word);
+        }
+    }
+    keys
 }
