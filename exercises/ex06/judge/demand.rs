@@ -7,7 +7,7 @@ use judge::{PropertyRunner, Verdict};
 use crate::judge::Property;
 use crate::judge::aftermath::with_aftermath;
 
-/// What a check demands of a shared script.
+/// The demand that a check makes of a shared script.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Demand {
     /// The broker does no harm. It may be silent or slow.
