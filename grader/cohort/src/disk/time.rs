@@ -44,7 +44,7 @@ pub(crate) fn parse(text: &str, zone: &TimeZone) -> Option<Timestamp> {
     if let Ok(instant) = Timestamp::strptime(GIT_FORMAT, text) {
         return Some(instant);
     }
-    parse_local(text, zone).or_else(|| parse_with_zone(text, zone))
+    parse_local(text, zone).or_else(|| parse_with_zone(text))
 }
 
 /// Returns whether `text` ends like `19:00-20:00`, which also has the form of a time with an offset.
@@ -64,21 +64,16 @@ fn parse_local(text: &str, zone: &TimeZone) -> Option<Timestamp> {
     to_timestamp(written.date, written.time, zone)
 }
 
-/// Parses a time of day that ends with an offset, or with the name of a zone.
-///
-/// An abbreviation such as `CST` may stand for several zones, so it must be that of `usual_zone` at
-/// that time.
-fn parse_with_zone(text: &str, usual_zone: &TimeZone) -> Option<Timestamp> {
+/// Parses a time of day that ends with an offset, or with a zone such as `Europe/Paris`. An
+/// abbreviation such as `CST` may stand for several zones, and is not read.
+fn parse_with_zone(text: &str) -> Option<Timestamp> {
     let (local, name) = text.rsplit_once(' ').filter(|(local, _)| has_hour(local))?;
-    if let Some(offset) = parse_offset(name) {
-        return parse_local(local, &TimeZone::fixed(offset));
-    }
-    if name.contains('/') {
-        return parse_local(local, &TimeZone::get(name).ok()?);
-    }
-
-    let time = parse_local(local, usual_zone)?;
-    (usual_zone.to_offset_info(time).abbreviation() == name).then_some(time)
+    let zone = if name.contains('/') {
+        TimeZone::get(name).ok()?
+    } else {
+        TimeZone::fixed(parse_offset(name)?)
+    };
+    parse_local(local, &zone)
 }
 
 /// Parses an offset such as `UTC`, `GMT+1`, `+0100` or `+01:00`.
@@ -202,6 +197,7 @@ mod tests {
             ("1-2-2027", None),
             ("26-12-30", None),
             ("26/12/30", None),
+            ("2027-01-06 11:00 CET", None),
             ("19/12/26", Some("2026-12-19T23:59:59Z")),
             ("2027-01-02 19:00-20:00", None),
             ("2027-01-02 19:00-08:00", Some("2027-01-03T03:00Z")),
@@ -226,16 +222,6 @@ mod tests {
                 assert_eq!(has_hour(text), !is_day_alone, "{text}");
             }
         }
-    }
-
-    #[test]
-    fn an_abbreviation_must_be_that_of_the_course() {
-        let paris = TimeZone::get("Europe/Paris").unwrap();
-
-        let expected = "2027-01-06T10:00Z".parse().ok();
-        assert_eq!(parse("2027-01-06 11:00 CET", &paris), expected);
-        assert_eq!(parse("2027-01-06 11:00 EST", &paris), None);
-        assert_eq!(parse("2027-07-06 11:00 CET", &paris), None);
     }
 
     #[test]
